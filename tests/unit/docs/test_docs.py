@@ -227,7 +227,7 @@ def test_every_field_of_status_is_explained() -> None:
     answer = {"system": Outcome(0, "0.1\n5.0\n7%\n", "")}
     found = {h.name: {key: Outcome(0, "", "") for key in questions(topology, h)} | answer for h in inventory.hosts}
     for path in fields(describe(topology, inventory, found)):
-        assert re.search(rf"[`.]{re.escape(path)}`", page), f"{path} is not explained"
+        assert re.search(rf"[`.]{re.escape(path)}(\[\])?`", page), f"{path} is not explained"
 
 
 def fields(document: object) -> Iterator[str]:
