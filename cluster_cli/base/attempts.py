@@ -5,7 +5,7 @@ from collections.abc import Iterator
 
 
 def attempts(seconds: float, every: float = 0.5) -> Iterator[None]:
-    """Yield at once, and then after each pause until the time is over.
+    """Yield immediately, and then after each pause of `every` seconds, until `seconds` have passed.
 
     >>> [1 for _ in attempts(0)]
     [1]

@@ -12,7 +12,7 @@ from cluster_cli.base.errors import ClusterError, Exit
 def confirm_name(name: str, consequence: str, yes: bool) -> None:
     """Ask the user to type the name, unless `yes` is set.
 
-    Raises ClusterError (exit 2) for another name, or if nobody can be asked.
+    Raises ClusterError (exit 2) if the user types something else, or if nobody can be asked.
     """
     if yes:
         return
@@ -30,7 +30,7 @@ def confirm_name(name: str, consequence: str, yes: bool) -> None:
 
 
 def input_available() -> bool:
-    """Return whether standard input is not a terminal, and already has a line or its end."""
+    """Return whether standard input is not a terminal, and can be read without waiting."""
     if sys.stdin is None:
         return True
     try:

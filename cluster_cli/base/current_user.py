@@ -11,8 +11,11 @@ NOBODY = 4_294_967_295  # loginuid of a process without a login, proc(5)
 def current_session() -> dict[str, str]:
     """Return the account, the machine, and the origin of the session.
 
-    who: account@machine. login: the account that logged in before sudo or su, from the kernel if it keeps it, else
-    from sudo. from: the client address of an SSH session. terminal: its name.
+    The result has these keys, except for those whose value would be empty:
+        who: The current account and machine, as "account@machine".
+        login: The account that logged in, before sudo or su. It comes from the kernel, or else from SUDO_USER.
+        from: The client address of an SSH session.
+        terminal: The name of the terminal.
     """
     session = {
         "who": f"{account(os.getuid())}@{platform.node()}",

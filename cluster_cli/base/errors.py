@@ -20,9 +20,12 @@ class Exit(IntEnum):
 class ClusterError(Exception):
     """An error that the user can fix, in four parts: what failed, where, why, and what to do next.
 
-    what: one sentence without a full stop. where: a file, node or task. why: the
-    cause, as reported by the program that failed. hint: the next step, with a
-    command if there is one. code: the exit code of the command.
+    Attributes:
+        what: What failed, in one sentence without a full stop.
+        where: The file, node or task that the error concerns.
+        why: The cause, as reported by the program that failed.
+        hint: The next step, with a command if there is one.
+        code: The exit code of the command.
     """
 
     def __init__(

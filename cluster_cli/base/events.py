@@ -9,7 +9,12 @@ TaskStatus = Literal["ok", "changed", "failed", "unreachable", "skipped"]
 
 @dataclass(frozen=True)
 class RunStarted:
-    """A run started. stages: their names in order; nodes: all nodes of the topology."""
+    """A run started.
+
+    Attributes:
+        stages: The names of the run's stages, in order.
+        nodes: All nodes of the topology.
+    """
 
     run: str
     cluster: str
@@ -20,9 +25,10 @@ class RunStarted:
 
 @dataclass(frozen=True)
 class StageStarted:
-    """A stage started. The lab ("lab"), first contact ("contact") and verification ("verify") are stages, too.
+    """A stage started. Creating the lab ("lab"), first contact ("contact") and verification ("verify") count, too.
 
-    needed: False if nothing has changed since the last run, so that the stage is skipped.
+    Attributes:
+        needed: False if the stage is skipped, because nothing has changed since the last run.
     """
 
     stage: str
@@ -34,7 +40,8 @@ class StageStarted:
 class Step:
     """A line of progress in a stage that is not an Ansible task, for example while an image is built.
 
-    keep: show the line after the run, too.
+    Attributes:
+        keep: Whether the line stays on the screen after the run.
     """
 
     stage: str
@@ -54,7 +61,12 @@ class TaskStarted:
 
 @dataclass(frozen=True)
 class TaskEnded:
-    """An Ansible task ended on a node. seconds: wall time; message: from the module."""
+    """An Ansible task ended on a node.
+
+    Attributes:
+        seconds: The wall time of the task.
+        message: Why the task failed, or how its change affects services.
+    """
 
     stage: str
     role: str
@@ -69,7 +81,14 @@ class TaskEnded:
 
 @dataclass(frozen=True)
 class StageEnded:
-    """A stage ended. seconds: wall time; changed, failed, unreachable: counts over tasks and nodes."""
+    """A stage ended.
+
+    Attributes:
+        seconds: The wall time of the stage.
+        changed: The number of results with a change. Each task has one result per node.
+        failed: The number of results that are failures.
+        unreachable: The number of results for which the node was unreachable.
+    """
 
     stage: str
     seconds: float
@@ -80,9 +99,12 @@ class StageEnded:
 
 @dataclass(frozen=True)
 class TestEnded:
-    """A verification test ended. role: the directory of the test; node: empty for tests of the whole cluster.
+    """A verification test ended.
 
-    message: why it failed or was skipped, or a note of a test that passed.
+    Attributes:
+        role: The role that is tested, which is also the name of the test's directory.
+        node: The node that is tested; empty for tests of the whole cluster.
+        message: Why the test failed or was skipped. For a test that passed, an optional note.
     """
 
     __test__ = False  # not a pytest class
@@ -97,7 +119,7 @@ class TestEnded:
 
 @dataclass(frozen=True)
 class RunEnded:
-    """A run ended. code: the exit code; seconds: wall time."""
+    """A run ended with the exit code `code`, after `seconds` of wall time."""
 
     code: int
     seconds: float

@@ -18,7 +18,7 @@ def replace(path: Path, content: bytes) -> None:
 
 
 def draft(path: Path, content: bytes) -> Path:
-    """Write the content to a new file beside `path`, with mode 0600, and flush it to disk. Return its path."""
+    """Write the content to a temporary file (mode 0600) next to `path`, and flush it to disk. Return its path."""
     handle, name = tempfile.mkstemp(dir=path.parent, prefix=f".{path.name}.")
     try:
         with os.fdopen(handle, "wb") as file:
@@ -47,7 +47,7 @@ def write_private(path: Path, text: str) -> None:
 
 
 def open_private(path: Path, mode: Literal["w", "a"] = "w") -> TextIO:
-    """Open a file that only its owner can read, also if it had another mode. mode: "a" keeps its content."""
+    """Open a file for writing ("w") or appending ("a"), and set its permissions to 0600 even if it exists."""
     handle = os.open(path, os.O_WRONLY | os.O_CREAT | (os.O_TRUNC if mode == "w" else os.O_APPEND), 0o600)
     os.fchmod(handle, 0o600)
     return os.fdopen(handle, mode)

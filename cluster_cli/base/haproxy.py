@@ -17,7 +17,7 @@ def drained_servers(outcome: Outcome) -> set[tuple[str, str]]:
 
 
 def haproxy_servers(outcome: Outcome) -> dict[str, dict[str, bool]]:
-    """Return whether each server is up, by backend and server, from `show stat` (its guide, section 9.1)."""
+    """Return whether each server is up, by backend and server, from `show stat` (management guide, 9.1)."""
     servers: dict[str, dict[str, bool]] = {}
     for row in csv.DictReader(io.StringIO(outcome.stdout.lstrip("# "))):
         if row.get("svname") not in ("FRONTEND", "BACKEND", None):
@@ -39,7 +39,8 @@ def requests_by_server(outcome: Outcome) -> dict[tuple[str, str], int]:
 def table_server(outcome: Outcome, table: str, servers: Sequence[str]) -> str | None:
     """Return the server in the only entry of a stick table, from `show table` (management guide, section 9.3).
 
-    servers: the servers of the backend in the order of the configuration, which determines their numbers.
+    Args:
+        servers: The backend's servers in the order of the configuration, which determines their numeric IDs.
     """
     part = outcome.stdout.partition(f"# table: {table},")[2].partition("# table:")[0]
     entry = re.search(r"\bserver_id=(\d+)", part)

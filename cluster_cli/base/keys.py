@@ -9,7 +9,7 @@ def password() -> str:
 
 
 def mysql_password() -> str:
-    """Return 192 random bits in 32 characters, the maximum for the replication source of MySQL (error 3056)."""
+    """Return 192 random bits as 32 characters: MySQL rejects a longer replication password (error 3056)."""
     return secrets.token_urlsafe(24)
 
 

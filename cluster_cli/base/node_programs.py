@@ -12,7 +12,7 @@ from cluster_cli.base.paths import shipped
 PACKAGE = "cluster_node"
 VALIDATE = "python3 -m py_compile %s"
 CALL = '\n\nif __name__ == "__main__":\n    raise SystemExit(main())\n'
-# Without bytecode: `cluster up` would detect new files on the node, and apply all roles.
+# The program writes no bytecode: `cluster up` would take the new files for manual changes, and apply all roles.
 START = '''"""Start the program."""
 
 import sys
@@ -37,7 +37,8 @@ def unpack(files, folder):
 def managed_files(program: str, path: str) -> list[dict[str, Any]]:
     """Return the files of a program as the Ansible module `managed_files` expects them.
 
-    path: of the file, or of the directory if the program imports other modules of `cluster_node`.
+    Args:
+        path: Where to install the program: a file, or a directory if it imports other modules of `cluster_node`.
     """
     if len(modules(program)) == 1:
         return [{"path": path, "content": text_of(program), "validate": VALIDATE}]
@@ -48,9 +49,12 @@ def managed_files(program: str, path: str) -> list[dict[str, Any]]:
 
 
 def text_of(program: str) -> str:
-    """Return a program as one text. program: a module below `cluster_node` that has the function `main`.
+    """Return the source of a program as a single script.
 
-    Raise ClusterError if it imports other modules of `cluster_node`.
+    Raise ClusterError if the program imports other modules of `cluster_node`.
+
+    Args:
+        program: The name of a module below `cluster_node` that has a function `main`.
     """
     first, *others = modules(program)
     if others:

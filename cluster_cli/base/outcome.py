@@ -24,4 +24,4 @@ class Outcome:
         return found if isinstance(found, type(otherwise)) else otherwise
 
 
-NOT_RUN = Outcome(255, "", "")  # of a command that was not run
+NOT_RUN = Outcome(255, "", "")  # the outcome of a command that was not run

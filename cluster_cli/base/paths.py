@@ -34,7 +34,12 @@ def runtime_root() -> Path:
 
 @dataclass(frozen=True)
 class ClusterPaths:
-    """The paths of a cluster. topology: absolute path of its file; name: the cluster's name."""
+    """The paths of a cluster's files on the control machine.
+
+    Attributes:
+        topology: The absolute path of the topology file.
+        name: The cluster's name.
+    """
 
     topology: Path
     name: str
@@ -54,13 +59,13 @@ class ClusterPaths:
 
     @property
     def secrets(self) -> Path:
-        """The encrypted secrets beside the topology; the file of sops if it exists."""
+        """The encrypted secrets next to the topology: secrets.sops.yml if it exists, otherwise secrets.yml."""
         by_sops = self.topology.parent / "secrets.sops.yml"
         return by_sops if by_sops.exists() else self.topology.parent / "secrets.yml"
 
     @property
     def grants(self) -> Path:
-        """The list of issued SSH certificates, beside the topology, where other operators can see it."""
+        """The list of issued SSH certificates. It is next to the topology, so that other operators can see it."""
         return self.topology.parent / "access.jsonl"
 
     @property

@@ -4,7 +4,7 @@ from cluster_cli.base.errors import Exit
 
 RECENT_RUNS = 20  # number of runs that nodes store and the status page shows
 WORDS: dict[int | None, str] = {
-    None: "no end",  # killed
+    None: "no end",  # the run was killed before it recorded an exit code
     Exit.OK: "ok",
     Exit.CHANGES_PENDING: "changes pending",
     Exit.UNREACHABLE: "node unreachable",
@@ -13,14 +13,14 @@ WORDS: dict[int | None, str] = {
     Exit.INTERRUPTED: "interrupted",
 }
 FAILED = "failed"  # any other exit code
-TONES = {"ok": "ok", "changes pending": "ok", "interrupted": "warn", "no end": "warn"}  # others: bad
+TONES = {"ok": "ok", "changes pending": "ok", "interrupted": "warn", "no end": "warn"}  # any other result is "bad"
 
 
 def result(code: int | None) -> str:
-    """Return the result of a run. code: its exit code, None if it did not end."""
+    """Return the result of a run in words, from its exit code. The code is None if the run did not end."""
     return WORDS.get(code, FAILED)
 
 
 def tone(words: str) -> str:
-    """Return ok, warn or bad for a result."""
+    """Return "ok", "warn" or "bad" for a result, which determines its colour."""
     return TONES.get(words, "bad")

@@ -21,19 +21,19 @@ from cluster_cli.commands.options import (
 @output_option
 @click.pass_context
 def command(context: click.Context, cluster: str | None, output: str) -> None:
-    """Manage who may log in to the nodes. Without a command, list operators and certificates.
+    """Manage who may log in to the nodes. Without a subcommand, list operators and certificates.
 
-    Operators are defined in the topology, under access.operators, with a role:
+    Operators are defined in the topology, under access.operators. Each has a role:
     admin (root through sudo), operator (view, restart, reload, drain) or
-    read-only (view). They log in with the public keys in the topology, or with a
-    certificate: the cluster signs a key for some hours. A certificate needs no
-    change on the nodes, and it expires by itself.
+    read-only (view). An operator logs in either with a public key that is listed in
+    the topology, or with a short-lived SSH certificate from `cluster access grant`.
+    Granting a certificate changes nothing on the nodes, and it expires by itself.
 
     \b
     cluster access -C shop                                    list who may log in
     cluster access grant bob -C shop --key bob.pub --for 8h   give bob access for 8 hours
     cluster access revoke bob -C shop                         revoke the certificates of bob
-    ssh bob@web1                                              log in as bob, with the certificate beside the key
+    ssh bob@web1                                              log in; ssh finds the certificate next to bob's key
     """
     pass_to_subcommands(context, cluster, output)
 
@@ -42,7 +42,7 @@ def command(context: click.Context, cluster: str | None, output: str) -> None:
 @cluster_argument
 @output_option
 def list_access(cluster: Path, output: str) -> None:
-    """List operators with their roles, and all certificates with operator, expiry and state."""
+    """List the operators with their roles, and all SSH certificates with their operator, expiry date and state."""
     from cluster_cli.commands.show.access import access_document, access_tables
     from cluster_cli.render.workspace import Workspace
     from cluster_cli.security.access import grants
@@ -58,7 +58,7 @@ def list_access(cluster: Path, output: str) -> None:
         show(table)
 
 
-@command.command(short_help="Give an operator an SSH certificate for some hours.")
+@command.command(short_help="Give an operator a short-lived SSH certificate.")
 @cluster_option
 @click.argument("name")
 @click.option(
@@ -71,15 +71,16 @@ def list_access(cluster: Path, output: str) -> None:
     "--for",
     "life",
     metavar="DURATION",
-    help="Lifetime, such as 8h or 2d. Default: `access.life` in the topology.",
+    help="Lifetime of the certificate, such as 8h or 2d. Default: `access.life` in the topology.",
 )
 def grant(cluster: Path, name: str, key: Path, life: str | None) -> None:
     """Sign the public key of NAME, an operator in the topology, with the cluster's SSH certificate authority (CA).
 
-    The certificate is written beside the public key: id_ed25519.pub gives
-    id_ed25519-cert.pub. Send it to the operator, who puts it beside the private key,
-    where ssh finds it. It is not secret, and useless without the private key. Every
-    certificate is recorded in access.jsonl beside the topology.
+    The certificate is written to the directory of the public key: for example, the
+    certificate for id_ed25519.pub is id_ed25519-cert.pub. Send it to the operator, who
+    puts it next to the private key, where ssh finds it. The certificate is not secret:
+    it is useless without the private key. Every certificate is recorded in access.jsonl,
+    in the directory of the topology.
     """
     from datetime import timedelta
 
@@ -111,15 +112,16 @@ def duration(text: str) -> int:
 @plain_option
 @click.pass_context
 def revoke(context: click.Context, cluster: Path, what: str, plain: bool) -> None:
-    """Revoke certificates. WHAT is the ID of a certificate, an operator (all valid certificates), or a node.
+    """Revoke SSH certificates. WHAT is the ID of a certificate, or the name of an operator or a node.
 
-    The command adds them to access.revoked in the topology, and applies the list
+    For an operator, all of the operator's valid certificates are revoked. The command
+    adds the certificates to access.revoked in the topology, and applies that list
     on every node. Open sessions stay open. To remove an operator, delete the name
-    from the topology and run cluster up.
+    from the topology and run `cluster up`.
 
-    Revoke a node if the machine was stolen. The other nodes then reject its
-    certificate and its host key; it gets new ones after a reinstallation.
-    Exit code 4 if a node is unreachable: the next cluster up applies the list there.
+    Revoke a node if its machine was stolen. The other nodes then reject its
+    certificate and its host key; the node gets new ones after a reinstallation.
+    Exit code 4 if a node is unreachable: the next `cluster up` applies the list there.
     """
     from cluster_cli.commands.show.run import show_errors
     from cluster_cli.operations.revocation import revoke as apply

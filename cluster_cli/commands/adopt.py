@@ -22,12 +22,13 @@ from cluster_cli.base.topology_file import FILE_NAME
     "-F",
     "--ssh-config",
     type=click.Path(exists=True, dir_okay=False, path_type=Path),
-    help="Configuration file, as for ssh -F.",
+    help="SSH configuration file, as for ssh -F.",
 )
 @click.option(
     "--inventory",
     type=click.Path(exists=True, path_type=Path),
-    help="An Ansible inventory or a Terraform state file. HOST is then a machine or a group in it. Default: all.",
+    help="An Ansible inventory or a Terraform state file. HOST then names a machine or a group in that file; "
+    "without HOST, all of its machines are read.",
 )
 @click.option("--force", is_flag=True, help="Replace an existing topology without asking.")
 @click.pass_context
@@ -40,13 +41,13 @@ def command(
     inventory: Path | None,
     force: bool,
 ) -> None:
-    """Read machines that run haproxy, nginx or keepalived, and write a topology.yml that describes them.
+    """Inspect machines that run haproxy, nginx or keepalived, and write a topology.yml that describes them.
 
     HOST is a destination as for `ssh`: a name from ~/.ssh/config, user@host, or
-    ssh://user@host:port. The machines are only read.
+    ssh://user@host:port. Nothing is changed on the machines.
 
-    The command lists each line of their configurations that the topology does not
-    express. Comments in the topology name the line from which a value comes.
+    The command lists each line of their configuration files that has no equivalent in
+    the topology. Comments in the topology name the line from which each value comes.
 
     \b
     cluster adopt -C office admin@10.0.0.11 admin@10.0.0.12

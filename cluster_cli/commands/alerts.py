@@ -13,7 +13,7 @@ from cluster_cli.commands.options import cluster_argument, output_option
 @output_option
 @click.pass_context
 def command(context: click.Context, cluster: Path, output: str) -> None:
-    """List the alerts that are firing, each once, as reported by the monitoring nodes.
+    """List the alerts that are firing. An alert that several monitoring nodes report is listed once.
 
     Silenced alerts, and alerts that another alert inhibits, are marked. Exit code
     0 if no alert is firing, 1 if one is, 2 if the topology has no `monitoring`, 4 if no

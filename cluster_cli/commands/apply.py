@@ -1,4 +1,4 @@
-"""Apply a topology with progress on the terminal, and ask about services in use. For `up` and `node`."""
+"""Apply a topology for `cluster up` and `cluster node`: show progress, and ask before replacing services."""
 
 from __future__ import annotations
 
@@ -18,9 +18,13 @@ if TYPE_CHECKING:
 class Request:
     """What to apply, and how to show it.
 
-    nodes, only: nodes and stages; empty for all. to_remove: lab nodes to remove. removed: nodes that this command
-    removed from the topology, for the history. may_delete: whether stopped lab nodes that can only be re-created
-    may lose their data. may_ask: whether there may be questions.
+    Attributes:
+        nodes: The nodes to apply the topology to; empty for all.
+        only: The stages to run; empty for all.
+        to_remove: The lab nodes whose containers are deleted.
+        removed: The nodes that the command removed from the topology. They are recorded in the history.
+        may_delete: Whether a stopped lab node that cannot be started again may be re-created, losing its data.
+        may_ask: Whether the user may be asked questions.
     """
 
     nodes: Sequence[str] = ()

@@ -13,7 +13,7 @@ def command() -> None:
     """Make and test backups now, in addition to the scheduled ones. To list them: cluster backups.
 
     \b
-    cluster backup run -C shop                 everything: databases, caches, files, and the cluster's own files
+    cluster backup run -C shop                 everything: databases, caches, files, topology and secrets
     cluster backup run main -C shop            incremental backup of one database
     cluster backup verify main -C shop         check the repository, and restore the newest backup as a test
     cluster backup dump main --into . -C shop  SQL dump in a file on this machine
@@ -28,7 +28,7 @@ def command() -> None:
 @plain_option
 @output_option
 def run(cluster: Path, database: str | None, full: bool, plain: bool, output: str) -> None:
-    """Make a backup on all backup nodes.
+    """Make a backup of NAME on every backup node.
 
     NAME is a database, a cache, an entry under backup.files, or `cluster` for the
     cluster's own files: the topology, the secrets and the certificate authorities.
@@ -54,9 +54,9 @@ def run(cluster: Path, database: str | None, full: bool, plain: bool, output: st
 def verify(cluster: Path, database: str | None, plain: bool, output: str) -> None:
     """Test the backups of DATABASE, or of all databases, on all backup nodes.
 
-    The command reads and verifies all data of the repository. Then it restores the
-    newest backup to a temporary instance and compares every row with a replica at
-    the same position. Exit code 1 if anything is damaged.
+    The command reads and verifies all data in the backup repository. Then it restores
+    the newest backup to a temporary instance, and compares every row with a replica at
+    the same replication position. Exit code 1 if anything is damaged.
     """
     from cluster_cli.operations.backups.runs import run_all
     from cluster_cli.render.workspace import Workspace
@@ -89,7 +89,7 @@ def verify(cluster: Path, database: str | None, plain: bool, output: str) -> Non
     "rate",
     type=click.FloatRange(min=0, min_open=True),
     metavar="MEGABYTES",
-    help="Limit, in megabytes of SQL per second.",
+    help="Limit the speed of the dump to this many megabytes of SQL per second.",
 )
 @cluster_option
 @plain_option
@@ -107,10 +107,10 @@ def dump(
 ) -> None:
     """Dump DATABASE to a file: rows, views, routines, events and triggers.
 
-    The dump is consistent: it is one transaction. It comes from a replica if one is
-    healthy, and contains the GTID position. Clients can write meanwhile. The file
-    gets its name when the dump is complete, and only you can read it. Accounts are
-    not included, and tables that are not in InnoDB may be inconsistent.
+    The dump is consistent, because it is read in one transaction. It comes from a replica
+    if one is healthy, and contains the GTID position. Clients can write meanwhile. The file
+    gets its final name only when the dump is complete, and only you can read it. Database
+    accounts are not included, and tables that do not use InnoDB may be inconsistent.
 
     \b
     cluster backup dump main --into . -C shop
@@ -129,7 +129,7 @@ def dump(
         click.echo(f"next: to load it, replacing existing tables: {result.load}", err=True)
 
 
-@command.command(short_help="Print the recovery sheet with its keys.")
+@command.command(short_help="Print the recovery sheet: the keys that decrypt the backups.")
 @cluster_argument
 @click.option(
     "--print", "confirmed", is_flag=True, help="Print the keys. Default: only say what would be printed."
@@ -144,16 +144,16 @@ def dump(
     "--check",
     "saved",
     type=click.Path(exists=True, dir_okay=False, path_type=Path),
-    help="Check whether the keys in this saved sheet open the current backups.",
+    help="Check whether the keys in this saved recovery sheet decrypt the current backups.",
 )
 @click.pass_context
 def keys(context: click.Context, cluster: Path, confirmed: bool, target: Path | None, saved: Path | None) -> None:
     """Print the keys and commands to restore the data without this machine, and even without this tool.
 
-    The recovery sheet has the addresses of the repositories, their keys, and the key
-    of the cluster's own files. Keep it on paper, away from the cluster and this
-    machine. It is printed to a terminal or written to a file, and never logged. The
-    history records that it was printed.
+    The output is called the recovery sheet. It has the addresses of the backup
+    repositories, their keys, and the key that decrypts the backup of the topology and the
+    secrets. Keep it on paper, away from the cluster and this machine. It is printed to a
+    terminal or written to a file, and never logged. The history records that it was printed.
 
     \b
     cluster backup keys --print -C shop                print to the terminal

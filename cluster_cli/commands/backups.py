@@ -17,10 +17,10 @@ def command(context: click.Context, cluster: Path, database: str | None, output:
     """List the backups of DATABASE, or all backups, on every backup node.
 
     Instead of a database, you can name a cache, an entry under backup.files in the
-    topology, or `cluster` for the cluster's own files.
+    topology, or `cluster` for the backups of the topology and the secrets.
 
-    The restore test of a backup restores it and compares every row with the
-    source. Exit code 1 if a backup node does not answer.
+    The list also shows which backups passed a restore test, which restores a backup and
+    compares every row with the source. Exit code 1 if a backup node does not answer.
     """
     from cluster_cli.base.errors import Exit
     from cluster_cli.commands.show.backups import document, tables

@@ -8,7 +8,7 @@ import click
 from cluster_cli.commands.completion import node_names
 from cluster_cli.commands.options import cluster_option, output_option, plain_option, yes_option
 
-SHORTEST, LONGEST, MOST = 3, 300, 256  # seconds of each part, and connections
+SHORTEST, LONGEST, MOST = 3, 300, 256  # the limits of --seconds, and the maximum of --connections
 
 
 @click.command(short_help="Measure a frontend or a database under load.")
@@ -20,7 +20,7 @@ SHORTEST, LONGEST, MOST = 3, 300, 256  # seconds of each part, and connections
     type=click.IntRange(SHORTEST, LONGEST),
     default=5,
     show_default=True,
-    help="Duration of each part: normal load, reload, drained server.",
+    help="Duration of each of the three phases: normal load, load during a reload, load with a drained server.",
 )
 @click.option(
     "--connections",
@@ -28,7 +28,7 @@ SHORTEST, LONGEST, MOST = 3, 300, 256  # seconds of each part, and connections
     type=click.IntRange(1, MOST),
     default=8,
     show_default=True,
-    help="Number of requests or transactions at the same time.",
+    help="Number of concurrent requests or transactions.",
 )
 @click.option("--path", metavar="PATH", default="/", show_default=True, help="Page that HTTP requests ask for.")
 @click.option("--only-load", is_flag=True, help="Do not reload the load balancer, and do not drain a server.")
@@ -36,7 +36,7 @@ SHORTEST, LONGEST, MOST = 3, 300, 256  # seconds of each part, and connections
     "--clients-on",
     metavar="NODE",
     shell_complete=node_names,
-    help="Node that sends the load. It must not work for the target. Default: this machine.",
+    help="Node that generates the load. It must not be one of the nodes that serve TARGET. Default: this machine.",
 )
 @click.option("--force", is_flag=True, help="Start even if the cluster has problems.")
 @yes_option
@@ -57,7 +57,7 @@ def command(
     plain: bool,
     output: str,
 ) -> None:
-    """Measure TARGET under load: throughput, latency, and failed requests. Without TARGET, list all.
+    """Measure TARGET under load: throughput, latency, and failed requests. Without TARGET, list the targets.
 
     The load continues while the load balancer is reloaded, and while a server is drained
     and undrained. The result also shows how requests are distributed over the servers.

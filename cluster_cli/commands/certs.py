@@ -21,7 +21,7 @@ from cluster_cli.commands.options import (
 @output_option
 @click.pass_context
 def command(context: click.Context, cluster: str | None, output: str) -> None:
-    """List and renew the certificates of the cluster's services. Without a command, list them.
+    """List and renew the certificates of the cluster's services. Without a subcommand, list them.
 
     `cluster up` creates them, and renews them in the last third of their lifetime.
     The cluster's own certificate authority (CA) signs them. Import its root
@@ -30,7 +30,7 @@ def command(context: click.Context, cluster: str | None, output: str) -> None:
     \b
     cluster certs -C shop                       list certificates and expiry dates
     cluster certs authority -C shop > root.pem  print the root certificate for clients
-    cluster certs browser -C shop shop.p12      client certificate for your browser, to open the status page
+    cluster certs browser -C shop shop.p12      create a client certificate to open the status page in a browser
     cluster certs renew -C shop                 renew certificates that are due, and reload the services
     """
     pass_to_subcommands(context, cluster, output)
@@ -85,14 +85,14 @@ def renew(
     output: str,
     names: tuple[str, ...],
 ) -> None:
-    """Renew the certificates called NAME, or all, if they are due. With --force, renew them in any case.
+    """Renew the certificates called NAME, even if they are not due. Without NAME, renew all that are due.
 
     The nodes create new keys. Services reload on one node at a time, and then the
     certificates they serve are verified.
 
     \b
-    cluster certs renew -C shop                              all that are due
-    cluster certs renew edge-secure -n lb1 --force -C shop   this one, now
+    cluster certs renew -C shop                              renew all certificates that are due
+    cluster certs renew edge-secure -n lb1 --force -C shop   renew one certificate on one node now
     """
     from cluster_cli.commands.show.run import show_outcome
     from cluster_cli.operations.renewal import refuse_unknown, stages
@@ -191,9 +191,9 @@ def browser(cluster: Path, days: int, passphrase_file: Path | None, file: Path) 
 def take_offline(cluster: Path, passphrase_file: Path | None, file: Path) -> None:
     """Write the private key of the root CA to FILE, encrypted with a passphrase, and remove it from the secrets.
 
-    All certificates stay valid, and are still issued and renewed. Keep FILE on offline
-    storage. It is needed to renew the issuing CA: about every sixteen months, or for a
-    new name or network.
+    All certificates stay valid, and the issuing CA continues to issue and renew them. Keep
+    FILE on offline storage. You need it to renew the issuing CA: about every sixteen
+    months, and when the cluster gets a new name or network to issue certificates for.
     """
     from cluster_cli.commands.show.passphrase import passphrase
     from cluster_cli.render.workspace import Workspace, command_line

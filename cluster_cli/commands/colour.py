@@ -7,5 +7,8 @@ import click
 
 
 def paint(text: str, **style: Any) -> str:
-    """Return the text in a style of click.style; unchanged if NO_COLOR is set. click.echo drops codes in pipes."""
+    """Return the text styled by click.style, or unchanged if NO_COLOR is set.
+
+    The caller need not check for a terminal: click.echo removes the colour codes when it writes to a pipe.
+    """
     return text if os.environ.get("NO_COLOR") else click.style(text, **style)

@@ -9,17 +9,17 @@ from cluster_cli.commands.verbs import VERBS
 
 
 def node_names(context: click.Context, _parameter: click.Parameter, prefix: str) -> list[str]:
-    """Return the names of nodes that begin with a text."""
+    """Return the names of nodes that begin with the prefix."""
     return names("nodes", context, prefix)
 
 
 def database_names(context: click.Context, _parameter: click.Parameter, prefix: str) -> list[str]:
-    """Return the names of databases that begin with a text."""
+    """Return the names of databases that begin with the prefix."""
     return names("databases", context, prefix)
 
 
 def names(section: str, context: click.Context, prefix: str) -> list[str]:
-    """Return the names in a section of the topology on the command line; none if it cannot be read."""
+    """Return the names in a section of the topology that begin with the prefix; none if the file is unreadable."""
     from cluster_cli.commands.corrected_line import is_cluster
     from cluster_cli.render.load import find
     from cluster_cli.topology.shorthand import read_expanded
@@ -39,5 +39,5 @@ def files(_context: click.Context, _parameter: click.Parameter, prefix: str) -> 
 
 
 def verb_names(_context: click.Context, _parameter: click.Parameter, prefix: str) -> list[str]:
-    """Return the commands that begin with a text."""
+    """Return the commands that begin with the prefix."""
     return [verb for verb in VERBS if verb.startswith(prefix)]

@@ -22,10 +22,14 @@ def is_cluster(word: str) -> bool:
 
 
 def corrected_line(root: click.Group, words: Words, cluster: Callable[[str], bool] = is_cluster) -> str | None:
-    """Return the command line with -C after the command; None if the place of the cluster is not the error.
+    """Return the command line with -C after the command; None if the cluster was not given in the wrong place.
 
-    words: the arguments after `cluster`. The error is -C before the command, or a cluster in the place of another
-    argument. Missing required arguments are added by name.
+    Two mistakes are corrected: -C before the command, and a cluster in the place of another argument. For each
+    required argument that is missing, its name is appended as a placeholder.
+
+    Args:
+        words: The arguments after `cluster`.
+        cluster: Returns whether a word names a cluster.
     """
     for name, rest in (*option_too_early(root, words), *cluster_as_other_argument(root, words, cluster)):
         command, end = find_command(root, rest)
@@ -52,7 +56,7 @@ def find_command(root: click.Group, words: Words) -> tuple[click.Command, int]:
 
 
 def option_too_early(root: click.Group, words: Words) -> Iterator[tuple[str, list[str]]]:
-    """Yield the cluster that is given by -C before the command, and the words without both."""
+    """If -C comes before the command, yield its value, and the words without -C and that value."""
     _, end = find_command(root, words)
     for position, word in enumerate(words[:end]):
         if (

@@ -19,7 +19,7 @@ def command() -> None:
     cluster db unfence main                allow them again
     cluster db hold db4                    pause replication on a delayed replica
     cluster db release db4                 resume it
-    cluster db replace db2                 put a spare in the place of db2 in the topology
+    cluster db replace db2                 replace db2 with a spare node in the topology
     """
 
 
@@ -31,7 +31,8 @@ def fence(database: str | None, **rest: Any) -> None:
 
     This only makes the servers read-only: no node is isolated or stopped, and reads
     and replication continue. The servers stay read-only after restarts and `cluster
-    up`. `cluster status` shows it. DATABASE is optional if there is only one.
+    up`. `cluster status` shows the database as fenced. DATABASE is optional if the
+    cluster has only one database.
     """
     run_operation("fence", database, {}, **rest)
 
@@ -51,10 +52,10 @@ def unfence(database: str | None, **rest: Any) -> None:
 def hold(node: str, database: str | None, **rest: Any) -> None:
     """Stop NODE, a delayed replica or a standby, from applying changes of DATABASE.
 
-    Use it when a mistake has not reached the node yet. The node still receives
-    changes. The stop survives restarts and `cluster up`, until `cluster db
-    release`. `cluster status` shows it. DATABASE is required if NODE is a standby of
-    several databases.
+    Use it when a harmful statement, such as an accidental DROP TABLE, has not been applied
+    on NODE yet. The node still receives changes, but does not apply them until `cluster
+    db release`, even after restarts and `cluster up`. `cluster status` shows that the node
+    is held. DATABASE is required if NODE is a standby of several databases.
     """
     run_operation("hold", database, {"node": node}, **rest)
 
@@ -68,13 +69,13 @@ def release(node: str, database: str | None, **rest: Any) -> None:
     run_operation("release", database, {"node": node}, **rest)
 
 
-@command.command(short_help="Replace a lost node of a database with a spare.")
+@command.command(short_help="Replace a lost node of a database with a spare node.")
 @node_argument
 @database_argument
-@click.option("--by", metavar="SPARE", help="The spare that takes its place. Default: the first that answers.")
+@click.option("--by", metavar="SPARE", help="The spare node to use. Default: the first one that answers.")
 @operation_options
 def replace(node: str, database: str | None, by: str | None, **rest: Any) -> None:
-    """Replace NODE, which is lost or no longer wanted, with a spare.
+    """Replace NODE, which is lost or no longer wanted, with one of the database's spare nodes.
 
     The command swaps the two names in the topology and shows the difference. It
     changes nothing else. `cluster up` then stops the server on NODE, copies the data
@@ -82,8 +83,8 @@ def replace(node: str, database: str | None, by: str | None, **rest: Any) -> Non
     in advance. To undo it, swap the names again: NODE is now a spare.
 
     The command refuses to replace a node that takes the writes (run `cluster failover`
-    or `switchover` first), and one that is unreachable from here while other nodes can
-    reach its server.
+    or `switchover` first). It also refuses if NODE is unreachable from this machine while
+    other nodes can still reach its database server.
 
     \b
     cluster db replace db2 --dry-run       show the state, and which spare would be used
@@ -100,10 +101,10 @@ def replace(node: str, database: str | None, by: str | None, **rest: Any) -> Non
 @database_argument
 @click.pass_context
 def shell(context: click.Context, cluster: Path, node: str | None, database: str | None) -> None:
-    """Open the SQL client on a node of DATABASE, as root of the database, over SSH.
+    """Open the SQL client on a node of DATABASE over SSH, logged in as the database's root account.
 
-    It also reads statements from standard input. The history records that it was
-    opened.
+    The client also reads statements from standard input. The history records that a
+    shell was opened.
 
     \b
     cluster db shell main

@@ -8,7 +8,7 @@ import click
 from cluster_cli.commands.options import cluster_argument_if_any, output_option
 
 
-@click.command(short_help="Check that this machine can run cluster.")
+@click.command(short_help="Check that this machine has what `cluster` needs.")
 @cluster_argument_if_any
 @click.option("--engine", type=click.Choice(["podman", "docker"]), help="Container engine to check.")
 @output_option
@@ -16,9 +16,9 @@ from cluster_cli.commands.options import cluster_argument_if_any, output_option
 def command(context: click.Context, cluster: Path | None, engine: str | None, output: str) -> None:
     """Check this control machine: Python, Ansible, SSH, container engine, limits and disk.
 
-    Without CLUSTER, it also checks that this machine can run a lab. For machines you
-    have, name the cluster: they need no container engine. Exit code 1 if a check
-    failed; the row says how to fix it.
+    Without CLUSTER, the command also checks that this machine can run a lab. If your
+    cluster runs on existing machines, name it: the checks for a lab are then skipped.
+    Exit code 1 if a check failed; the output says how to fix each failure.
     """
     from cluster_cli.base.errors import Exit
     from cluster_cli.commands.show.run import check_table

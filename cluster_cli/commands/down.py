@@ -24,10 +24,10 @@ def command(context: click.Context, cluster: Path, yes: bool, plain: bool, detai
     reports of past runs, and the secrets beside the topology are kept.
 
     Existing machines: removes the services, files and packages that `up` installed.
-    Replaced files are restored, and services that ran before are started with them.
-    Accounts that it created for operators are locked. The command lists what it keeps:
-    databases, the content of web sites, accounts, and kernel settings until the next
-    boot.
+    Files that `up` replaced are restored, and services that ran before are started with
+    their original files. Accounts that `up` created for operators are locked. The command
+    lists what it keeps: databases, the content of web sites, accounts, and kernel settings
+    (which last until the next boot).
     """
     from cluster_cli.base.confirmation import confirm_name
     from cluster_cli.commands.show.run import show_errors

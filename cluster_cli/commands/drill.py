@@ -9,7 +9,7 @@ from cluster_cli.commands.completion import node_names
 from cluster_cli.commands.options import cluster_option, output_option, plain_option, yes_option
 
 SEEDS = 1_000_000
-USUAL, LONGEST = 15, 45  # seconds: no fault lasts for a minute, whatever happens to this machine
+USUAL, LONGEST = 15, 45  # duration of a fault in seconds; it ends within a minute even if this machine fails
 
 
 @click.command(short_help="Break something, and measure whether the cluster survives.")
@@ -17,10 +17,13 @@ USUAL, LONGEST = 15, 45  # seconds: no fault lasts for a minute, whatever happen
 @cluster_option
 @click.option("--all", "everything", is_flag=True, help="Run all drills that the cluster can survive.")
 @click.option(
-    "--random", "number", metavar="NUMBER", type=click.IntRange(1, 1000), help="Run this number of random drills."
+    "--random", "number", metavar="NUMBER", type=click.IntRange(1, 1000), help="Run this many random drills."
 )
 @click.option(
-    "--seed", metavar="NUMBER", type=int, help="Repeat the random choices of an earlier run. Default: new choices."
+    "--seed",
+    metavar="NUMBER",
+    type=int,
+    help="Repeat the random choices of the earlier run that printed this seed. Default: a new seed.",
 )
 @click.option(
     "--seconds",
@@ -32,7 +35,7 @@ USUAL, LONGEST = 15, 45  # seconds: no fault lasts for a minute, whatever happen
     "--clients-on",
     metavar="NODE",
     shell_complete=node_names,
-    help="Node that runs the clients, if this machine cannot reach the services. Default: this machine.",
+    help="Node that runs the test clients, if this machine cannot reach the services. Default: this machine.",
 )
 @click.option(
     "--force",
@@ -65,14 +68,15 @@ def command(
     killed. Exit code 1 if a drill did not meet the objectives, or if no drill could be
     carried out and measured.
 
-    On existing machines, you must type the cluster's name to confirm. In the time window
-    `slo.drills` of the topology, that is only necessary with --force; in a lab, never.
+    On existing machines, you must type the cluster's name to confirm. During the time
+    window `slo.drills` of the topology, you must confirm only if you use --force. A lab
+    never asks for confirmation.
 
     \b
     cluster drill -C shop                              list the drills
-    cluster drill -C shop database/main/node-killed    run one
-    cluster drill -C shop database/main                run all that the service can survive
-    cluster drill -C shop --random 10                  run ten random ones
+    cluster drill -C shop database/main/node-killed    run one drill
+    cluster drill -C shop database/main                run all drills that this database can survive
+    cluster drill -C shop --random 10                  run ten random drills
     """
     from random import Random, SystemRandom
 

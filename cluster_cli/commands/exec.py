@@ -13,8 +13,8 @@ from cluster_cli.commands.options import cluster_option, node_option, output_opt
 @click.command(name="exec", short_help="Run a command on all nodes, or on some.")
 @cluster_option
 @node_option
-@click.option("-g", "--group", metavar="ROLE", default="all", show_default=True, help="Nodes with this role.")
-@click.option("--sudo/--no-sudo", default=True, help="Run as root, or as the SSH user.")
+@click.option("-g", "--group", metavar="ROLE", default="all", show_default=True, help="Only nodes with this role.")
+@click.option("--sudo/--no-sudo", default=True, help="Run as root (default), or as the SSH user.")
 @click.option(
     "--timeout",
     metavar="SECONDS",

@@ -13,13 +13,13 @@ from cluster_cli.commands.database_options import database_argument, operation_o
 @click.option("--accept-loss", is_flag=True, help="Continue even if acknowledged writes may be lost.")
 @operation_options
 def command(database: str | None, to: str | None, accept_loss: bool, **rest: Any) -> None:
-    """Promote a replica of DATABASE (mode replication) after its primary was lost.
+    """Promote a replica of DATABASE after its primary was lost. Only for databases in mode `replication`.
 
-    The command asks all other nodes which changes they have received. The node
-    with the latest data applies them all and takes the writes. If a node does not
-    answer, it may have later data, so the command stops unless you accept the
-    possible loss. If the server of the old primary still runs, it is stopped first.
-    Return this node with `cluster rejoin`.
+    The command asks the replicas which changes they have received. The replica
+    with the latest data applies all of its changes and becomes the primary. A replica
+    that does not answer may have later data, so the command stops unless you use
+    --accept-loss. If the database server of the old primary still runs, it is stopped
+    first. Afterwards, use `cluster rejoin` to bring the old primary back as a replica.
 
     The command shows the state of the nodes, and you must type the database's name
     to confirm.

@@ -20,13 +20,16 @@ LEAST, MOST = "1d", "90d"
 @output_option
 @click.pass_context
 def command(context: click.Context, cluster: Path, nodes: tuple[str, ...], within: str, output: str) -> None:
-    """Predict when disks or memory are full, or databases and load balancers reach their limit of connections.
+    """Predict when disks or memory will be full, or databases and load balancers will run out of connections.
 
     The table shows the expected time, its 90 % interval, and what to change. A forecast
     needs seven days of history in Prometheus; if the values are too irregular, the
-    command says so. Exit code 0 if no limit is expected to be reached in the period, or
-    if no forecast is possible; 1 if a limit is; 4 if no monitoring node answers. A failed
-    command also has exit code 1; with -o json, its document has the key `error`.
+    command says so.
+
+    Exit code 0 if no limit is expected to be reached in the period, or if no forecast is
+    possible; 1 if a limit is expected to be reached; 4 if no monitoring node answers. The
+    exit code is also 1 if the command itself fails. To tell the two apart, use -o json:
+    after a failure, the document has the key `error`.
     """
     from cluster_cli.base.errors import Exit
     from cluster_cli.commands.show.forecast import table

@@ -25,7 +25,7 @@ def command(cluster: Path, form: str, write: Path | None, live: bool) -> None:
 
     \b
     cluster graph shop -f svg -w shop.svg
-    cluster graph shop                      mermaid, for a README
+    cluster graph shop                      print a Mermaid diagram, for example for a README
     """
     from cluster_cli.commands.show.status import health
     from cluster_cli.render.drawing import mermaid, svg

@@ -15,7 +15,12 @@ if TYPE_CHECKING:
 @click.command(short_help="List past runs: who ran them, when, and the result.")
 @cluster_argument
 @click.option(
-    "--last", metavar="NUMBER", type=click.IntRange(1), default=20, show_default=True, help="Number of runs."
+    "--last",
+    metavar="NUMBER",
+    type=click.IntRange(1),
+    default=20,
+    show_default=True,
+    help="Number of runs to list.",
 )
 @click.option(
     "--verify", "verify_history", is_flag=True, help="Check that no record was edited, removed or moved."
@@ -28,10 +33,11 @@ def command(
 ) -> None:
     """List the past runs of a cluster on this control machine, newest first.
 
-    Each record contains the digest of the previous one, and of the run's journal
-    and report. --verify reports the first record that does not match, with exit code
-    5. Every run also writes the end of the history to the journals of the nodes;
-    with --nodes, the command detects records that were removed from the end.
+    Each record contains the digest of the previous record, and the digests of the run's
+    journal and report. --verify reports the first record whose digests do not match,
+    with exit code 5. Every run also writes the digest of the newest record to the systemd
+    journals of the nodes. With --nodes, the command compares the history with those
+    digests, and so detects records that were removed from its end.
 
     \b
     cluster history shop --last 5

@@ -20,7 +20,7 @@ from cluster_cli.base.topology_file import FILE_NAME
     metavar="[lab|web|full]",
     default="lab",
     show_default=True,
-    help="What to start from, see above.",
+    help="The template to start from. The templates are described above.",
 )
 @click.option("--name", metavar="NAME", help="The cluster's name. Default: name of the directory.")
 @click.option("--force", is_flag=True, help="Replace an existing topology.")
@@ -33,18 +33,19 @@ from cluster_cli.base.topology_file import FILE_NAME
     "--from",
     "node",
     metavar="USER@ADDRESS",
-    help="Fetch the files of an existing cluster from one of its nodes, to continue on this machine.",
+    help="Fetch the topology and secrets of a running cluster from this node, to manage it from this machine.",
 )
 @click.option(
     "--recovery-sheet",
     "sheet",
     type=click.Path(exists=True, dir_okay=False, path_type=Path),
-    help="With --from: file from `cluster backup keys --print --to FILE`. Default: ask for the key on it.",
+    help="With --from: the file that `cluster backup keys --print --to FILE` wrote. Default: ask for the recovery "
+    "key.",
 )
 @click.option(
     "--ssh-key",
     type=click.Path(exists=True, dir_okay=False, path_type=Path),
-    help="With --from: private key for the login. Default: those that ssh uses.",
+    help="With --from: private SSH key for the login. Default: the keys that ssh uses.",
 )
 def command(
     directory: Path,
@@ -56,10 +57,10 @@ def command(
     sheet: Path | None,
     ssh_key: Path | None,
 ) -> None:
-    """Write a commented topology.yml to DIRECTORY, with a schema for editors beside it.
+    """Write a commented topology.yml to DIRECTORY, together with a JSON Schema for editors.
 
-    With --from, DIRECTORY is new, and gets the topology, the secrets and the certificate
-    authorities of a running cluster. Its nodes are not changed.
+    With --from, the command instead fetches the topology, the secrets and the certificate
+    authorities of a running cluster into a new DIRECTORY. The nodes are not changed.
 
     \b
     cluster init shop --from admin@10.0.0.11 --recovery-sheet sheet
@@ -132,9 +133,10 @@ def chosen_name(directory: Path, name: str | None) -> str:
 
 
 def write_topology(directory: Path, text: str) -> None:
-    """Write a topology, with a schema for editors beside it. An existing one is kept as topology.yml.before.
+    """Write a topology, and a JSON Schema for editors. An existing topology is kept as topology.yml.before.
 
-    Raises ClusterError if that is impossible, or if a run uses the existing one; then it is unchanged.
+    Raises ClusterError if the files cannot be written, or if a run is using the existing topology. The existing
+    topology is then unchanged.
     """
     from cluster_cli.base.errors import ClusterError, Exit
     from cluster_cli.render.edit import replace
@@ -166,7 +168,10 @@ def write_topology(directory: Path, text: str) -> None:
 
 
 def locked(path: Path) -> AbstractContextManager[None]:
-    """Return the lock of the cluster whose topology is replaced. The file may be invalid."""
+    """Return the lock of the cluster whose topology is replaced.
+
+    The file may be invalid, so the cluster's name is found with a regular expression.
+    """
     from cluster_cli.base.paths import ClusterPaths
     from cluster_cli.runs.lock import held
 
@@ -175,7 +180,7 @@ def locked(path: Path) -> AbstractContextManager[None]:
 
 
 def keep(path: Path, text: str) -> None:
-    """Copy a topology that is replaced by another text to a file beside it. Earlier copies stay."""
+    """Save a copy of a topology before it is replaced with `text`. Earlier copies are not overwritten."""
     from cluster_cli.base.files import replace
 
     old = path.read_bytes()

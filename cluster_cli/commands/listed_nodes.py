@@ -17,9 +17,12 @@ from cluster_cli.topology.model import Topology
 
 
 def add_listed(source: Path, wanted: Sequence[str], like: str | None, site: str | None, options: Options) -> int:
-    """Add machines of a list, with their addresses and SSH settings. Return the exit code.
+    """Add the machines of an inventory or state file, with their addresses and SSH settings. Return the exit code.
 
-    wanted: names of machines and groups; by default, all. Nodes that are no longer in the list stay.
+    Nodes that are no longer in that file stay in the topology.
+
+    Args:
+        wanted: The names of the machines and groups to add; empty for all.
     """
     workspace = Workspace.open(options.cluster)
     refuse_lab(workspace)
@@ -48,7 +51,7 @@ def add_listed(source: Path, wanted: Sequence[str], like: str | None, site: str 
 
 
 def new_nodes(source: Path, wanted: Sequence[str], topology: Topology) -> dict[str, Mapping[str, str]]:
-    """Return the settings of the machines that the topology does not have, and name nodes that the list lacks."""
+    """Return the settings of the machines that are not in the topology. Print nodes that `source` lacks."""
     listed = read(source, wanted)
     names = {each.name.lower() for each in listed}
     if not wanted and (missing := [name for name in topology.nodes if name not in names]):
@@ -62,7 +65,7 @@ def refuse_lab(workspace: Workspace) -> None:
     """Raise ClusterError if the cluster creates its own nodes."""
     if workspace.topology.is_lab:
         raise ClusterError(
-            "a lab creates its own nodes, so that it cannot take machines from a list",
+            "a lab creates its own nodes, so it cannot take machines from a list",
             where=str(workspace.paths.topology),
             hint="cluster node add NODE",
             code=Exit.USAGE,

@@ -24,7 +24,7 @@ from cluster_cli.commands.options import cluster_argument, node_option, output_a
 @click.option("--until", metavar="TIME", default="", help="End time as for journalctl. Default: now.")
 @click.option("--security", is_flag=True, help="Only logins, sudo and configuration changes.")
 @click.option("-f", "--follow", is_flag=True, help="Show new records until Ctrl-C.")
-@output_as("one JSON document per line, for each record")
+@output_as("one line of JSON for each log record")
 def command(
     cluster: Path,
     nodes: tuple[str, ...],
@@ -37,8 +37,8 @@ def command(
 ) -> None:
     """Show the logs of all nodes, or of the selected ones, sorted by time.
 
-    The logs come from a log receiver (`logs` in the topology). Without one, they come
-    from the journals of the nodes.
+    The logs come from a node that collects the logs of all nodes (`logs` in the topology).
+    If there is no such node, they come from the systemd journal of each node.
 
     \b
     cluster logs -s keepalived --since -1h

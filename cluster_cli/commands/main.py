@@ -19,7 +19,11 @@ from cluster_cli.commands.verbs import GROUPS, VERBS
 
 @dataclass
 class Session:
-    """Options of one invocation that the error output depends on. cluster: empty for the default."""
+    """The options of one invocation that affect how errors are printed.
+
+    Attributes:
+        cluster: The cluster as the user named it; empty if it is the default cluster.
+    """
 
     json: bool = False
     debug: bool = False
@@ -73,9 +77,10 @@ class Commands(click.Group):
 def cluster(session: Session, debug: bool) -> None:
     """Set up and maintain a high-availability cluster from one topology file.
 
-    CLUSTER is the directory of a topology.yml, or the file. Name it with `-C CLUSTER`.
-    If a command has no other argument, `-C` can be omitted: `cluster status shop`. The
-    default is $CLUSTER_TOPOLOGY, the current directory, or inventories/lab in it.
+    CLUSTER is a topology file, or a directory that contains a topology.yml. Name it with
+    `-C CLUSTER`. If a command has no other argument, `-C` can be omitted, as in `cluster
+    status shop`. If you name no cluster, the first of these that exists is used:
+    $CLUSTER_TOPOLOGY, ./topology.yml, ./inventories/lab/topology.yml.
 
     \b
     A first cluster, in containers on this machine:
@@ -90,7 +95,7 @@ def cluster(session: Session, debug: bool) -> None:
 def main(arguments: list[str] | None = None) -> None:
     """Run the command line, and exit with the code of docs/reference/exit-codes.md."""
     session, words = Session(), sys.argv[1:] if arguments is None else arguments
-    os.environ.setdefault("PYDANTIC_DISABLE_PLUGINS", "__all__")  # it would search all installed packages for them
+    os.environ.setdefault("PYDANTIC_DISABLE_PLUGINS", "__all__")  # else pydantic scans all packages for plugins
     try:
         code = cluster.main(words, prog_name="cluster", standalone_mode=False, obj=session)
     except click.exceptions.Abort:

@@ -20,7 +20,8 @@ def prepare_machine(
 ) -> Mapping[str, str]:
     """Build the image of a new lab node, or accept the host key of a new machine, and test its login.
 
-    Return all new settings. The old machine still serves clients, if it is another one.
+    Return the node's new settings, including the host key if the topology sets one. If the new machine is not
+    the old one reinstalled, the old machine still serves clients meanwhile.
     """
     if workspace.topology.is_lab:
         build_images(workspace, [node], changed.topology.nodes[node].release)
@@ -40,7 +41,7 @@ def prepare_machine(
 
 
 def refuse_settings(workspace: Workspace, node: str, settings: Mapping[str, str]) -> None:
-    """Raise ClusterError for an option that does not fit the provider, and if SSH would reach the old machine."""
+    """Raise ClusterError if an option does not fit the provider, or if SSH would still reach the old machine."""
     wrong, why = (
         (("address", "host"), "a lab") if workspace.topology.is_lab else (("release",), "existing machines")
     )
@@ -79,6 +80,7 @@ def refuse_unusable(workspace: Workspace, node: str) -> None:
         raise ClusterError(
             f"the new machine of {node} cannot be used",
             why=contact.error_line(answer) or "it has no python3",
-            hint="it needs the login of `ssh` in the topology, sudo without a password, and python3",
+            hint="it must accept the login under `ssh` in the topology, allow sudo without a password, and have "
+            "python3",
             code=Exit.UNREACHABLE,
         )

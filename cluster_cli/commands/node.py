@@ -55,19 +55,19 @@ def command() -> None:
     """
 
 
-@command.command(short_help="Send nodes no new requests.")
+@command.command(short_help="Stop sending new requests to nodes.")
 @nodes_argument
 @change_options
 @click.pass_context
 def drain(context: click.Context, /, nodes: tuple[str, ...], **options: Any) -> None:
-    """Send NODE no new requests, for example to repair it. Its weight is kept for later.
+    """Stop sending new requests to NODE, for example to repair it. Its weight is kept for later.
 
     Requests that have begun are completed. Clients with a session on the node (`sticky`)
     stay there. A drained load balancer gives its virtual IPs to another one, which ends
     open connections. The node stays drained until `cluster node undrain`.
 
-    The command refuses to drain a node that takes the writes of a database or cache, and
-    the last node that serves the clients.
+    The command refuses to drain a node that takes the writes of a database or cache, or
+    the last node of a service that still serves clients.
 
     \b
     cluster node drain web1 && cluster ssh web1 -- sudo reboot
@@ -95,7 +95,7 @@ def undrain(context: click.Context, /, nodes: tuple[str, ...], **options: Any) -
     "--like",
     metavar="NODE",
     shell_complete=node_names,
-    help="Add the new node to every list that has this one, and copy its settings. Default: the new node has no "
+    help="Give the new node the services and settings of this existing node. Default: the new node has no "
     "services.",
 )
 @click.option(
@@ -103,12 +103,12 @@ def undrain(context: click.Context, /, nodes: tuple[str, ...], **options: Any) -
     metavar="ADDRESS",
     help="Address of the first new node. Further nodes get the next addresses. Not needed in a lab.",
 )
-@click.option("--site", metavar="SITE", help="Site of the node. Default: that of --like.")
+@click.option("--site", metavar="SITE", help="Site of the new node. Default: the site of the --like node.")
 @click.option(
     "--inventory",
     type=click.Path(exists=True, path_type=Path),
-    help="Add machines of an Ansible inventory or a Terraform state file. NODE is a machine or a group in it. "
-    "Default: all that are not in the topology yet.",
+    help="Add machines from an Ansible inventory or a Terraform state file. NODE then names a machine or a group "
+    "in that file; without NODE, all machines that are not in the topology yet are added.",
 )
 @change_options
 @click.pass_context
@@ -124,7 +124,7 @@ def add(
 ) -> None:
     """Add NODE to the cluster. In a lab, it is created.
 
-    Settings that belong to one machine are not copied: addresses, interfaces, routes,
+    --like does not copy settings that belong to one machine: addresses, interfaces, routes,
     host key, SSH host, `take_over` and `drained`. The new node gets no traffic before its
     services work.
 
@@ -133,7 +133,7 @@ def add(
     cluster node add web4 --like web3 --address 10.0.0.24          an existing machine
     cluster node add db4 db5 --like db3 --address 10.0.0.34        10.0.0.34 and 10.0.0.35
     cluster node add spare1 --address 10.0.0.40 --site dc2         without services
-    cluster node add --inventory terraform.tfstate --like web3     new machines of a list
+    cluster node add --inventory terraform.tfstate --like web3     all new machines in a Terraform state
     """
     from cluster_cli.commands.node_changes import Options, add_nodes
 
@@ -160,13 +160,13 @@ def remove(context: click.Context, /, nodes: tuple[str, ...], **options: Any) ->
 
     Existing machine: its services stop when the other nodes have taken over. Then the
     command uninstalls from it what `cluster down` would uninstall, and lists what it
-    keeps, such as databases. Services that ran before the cluster stay stopped, so that
-    they do not claim its virtual IPs. A machine that does not answer is left as it is;
-    the command names the services that remain on it.
+    keeps, such as databases. Services that ran on the machine before it joined the cluster
+    stay stopped, so that they do not claim the cluster's virtual IPs. A machine that does
+    not answer is left as it is; the command names the services that remain on it.
 
     The command refuses to remove a node that takes the writes of a database or cache, may
-    have the last copy of its data, or is needed for a majority. To give the place of a
-    database node to another one, use `cluster db replace` first.
+    have the last copy of its data, or is needed for a majority. To replace a database node
+    with a spare node, use `cluster db replace` first.
 
     \b
     cluster node remove web3
@@ -190,7 +190,7 @@ def remove(context: click.Context, /, nodes: tuple[str, ...], **options: Any) ->
     help="SSH address of the new machine. Needed if the topology has `ssh.host` for the node.",
 )
 @click.option(
-    "--release", type=LazyChoice(releases), help="Debian release of the new lab node. Default: the same."
+    "--release", type=LazyChoice(releases), help="Debian release of the new lab node. Default: unchanged."
 )
 @click.option("--dry-run", "dry", is_flag=True, help="Only show what would be done.")
 @cluster_option
@@ -209,20 +209,21 @@ def replace(
 ) -> None:
     """Replace the machine of NODE with a newly installed one. The node keeps its name and services.
 
-    Others take over first: the load balancers stop using NODE, and its writes move. Then
-    the new machine gets the services, and their data from the other nodes: databases,
-    caches, coordination services and shares. Other data of the old machine is lost; the
-    command names the logs and metrics of all nodes. NODE serves clients again after its
+    First the other nodes take over: the load balancers stop using NODE, and another node
+    takes its writes. Then the services are installed on the new machine, which copies the
+    data of databases, caches, coordination services and shares from the other nodes. All
+    other data of the old machine is lost; the command warns if that includes logs or
+    metrics collected from the whole cluster. NODE serves clients again after its
     services were tested. You must type its name to confirm.
 
     Lab: the container is deleted and created again.
 
-    Existing machine: if the old one still answers, it is uninstalled first. You must also
-    compare the host key of the new machine, as with `cluster trust`.
+    Existing machine: if the old machine still answers, its services are uninstalled first.
+    You must also confirm the host key of the new machine, as with `cluster trust`.
 
     The command refuses if NODE has the only copy of some data or the only tested backups,
     if a service would lose its majority, or if the other nodes of a service are down. A
-    service that has only this node is interrupted; the plan says so.
+    service that runs only on NODE is interrupted; the command warns about that first.
 
     \b
     cluster node replace web1                        a new container in a lab, or a reinstalled machine

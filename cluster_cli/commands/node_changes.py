@@ -30,7 +30,11 @@ DRAINED = "drained"
 
 @dataclass(frozen=True)
 class Options:
-    """The options that all commands have. applying: whether to apply the topology."""
+    """The options that all `cluster node` commands have.
+
+    Attributes:
+        applying: Whether to apply the changed topology to the nodes; false with --no-apply.
+    """
 
     cluster: Path
     dry: bool
@@ -55,8 +59,11 @@ class Options:
 class Result:
     """The result of a command, as in its JSON output (docs/reference/up-json.md).
 
-    difference: of the topology file. up: the summary of the last run; None if nothing was applied. uninstalled:
-    what was removed from each machine. remaining: the services of machines that did not answer.
+    Attributes:
+        difference: The changed lines of the topology file.
+        up: The summary of the last run that applied the topology; None if nothing was applied.
+        uninstalled: What was removed from each machine.
+        remaining: By node, the services that are left on machines that did not answer.
     """
 
     verb: str
@@ -80,7 +87,7 @@ def change_drained(nodes: Sequence[str], options: Options, *, drained: bool) -> 
     verb, other = ("drain", "undrain") if drained else ("undrain", "drain")
     edit = partial(set_value, key=DRAINED, value="true") if drained else partial(remove_value, key=DRAINED)
     to_change = [node for node in nodes if workspace.topology.nodes[node].drained != drained]
-    refusal = Refusal(f"{names} cannot be {verb}ed", "drain fewer nodes, or let another one return first")
+    refusal = Refusal(f"{names} cannot be {verb}ed", "drain fewer nodes, or undrain another node first")
     changed = change(workspace, nodes, lambda text: reduce(edit, to_change, text), refusal)
     if unchanged := [node for node in nodes if changed.topology.nodes[node].drained != drained]:
         why = f"`drained` of {unchanged[0]} comes from an anchor or from node_defaults"
@@ -91,7 +98,12 @@ def change_drained(nodes: Sequence[str], options: Options, *, drained: bool) -> 
 
 
 def add_nodes(nodes: Sequence[str], like: str | None, settings: Mapping[str, str], options: Options) -> int:
-    """Add nodes. like: a node whose services and settings they get; settings: their own. Return the exit code."""
+    """Add nodes to the cluster. Return the exit code.
+
+    Args:
+        like: An existing node whose services and settings the new nodes get.
+        settings: The settings of the first new node, such as its address. Further nodes get the next addresses.
+    """
     workspace = Workspace.open(options.cluster)
     if like:
         workspace.host(like)
@@ -102,13 +114,13 @@ def add_nodes(nodes: Sequence[str], like: str | None, settings: Mapping[str, str
     def edited(text: str) -> str:
         similar = like
         for number, node in enumerate(nodes if nodes[0] not in known else ()):
-            own = {key: add_to_address(value, number) for key, value in settings.items()}  # other values stay
+            own = {key: add_to_address(value, number) for key, value in settings.items()}  # changes only addresses
             at_end = automatic and "address" not in own
             text = add(text, node, similar, own, at_end=at_end)
             similar = node if like else None
         return text
 
-    hint = "give an existing machine its --address, or correct what the reasons name"
+    hint = "use --address for an existing machine, or correct the problems listed above"
     changed = change(workspace, nodes, edited, Refusal(f"{' and '.join(nodes)} cannot be added", hint))
     for server in (each for each in references(changed.old, like or "") if each.path[-1] == "node"):
         click.echo(f"not copied: {'.'.join(map(str, server.path[:-1]))}, a server on {like}", err=True)
@@ -118,7 +130,7 @@ def add_nodes(nodes: Sequence[str], like: str | None, settings: Mapping[str, str
 
 
 def refuse_present(workspace: Workspace, nodes: Sequence[str], settings: Mapping[str, str]) -> None:
-    """Raise ClusterError if a name is taken. If an interrupted command added all of them, it may continue."""
+    """Raise ClusterError if a name is already in use, unless the command repeats one that was interrupted."""
     known = workspace.topology.nodes
     present = [node for node in nodes if node in known]
     if present and (
@@ -129,7 +141,7 @@ def refuse_present(workspace: Workspace, nodes: Sequence[str], settings: Mapping
 
 
 def carry_out(workspace: Workspace, changed: Changed, options: Options, result: Result) -> None:
-    """Show the difference, write the file, and apply it, as far as the options say."""
+    """Show the difference, write the file unless --dry-run is set, and apply it unless --no-apply is set."""
     show_difference(changed, options, result)
     if options.dry:
         return
@@ -151,9 +163,12 @@ def show_difference(changed: Changed, options: Options, result: Result) -> None:
 def apply_topology(
     options: Options, result: Result, *, removed: Sequence[str] = (), only: Sequence[str] = (), last: bool = True
 ) -> Outcome:
-    """Apply the topology, and show the result. removed: nodes that this command removed from it.
+    """Apply the topology, and show the result.
 
-    last: whether no other run follows. Only the last one verifies the nodes.
+    Args:
+        removed: The nodes that this command removed from the topology.
+        only: The stages to run; empty for all.
+        last: Whether this is the last run of the command. Only the last run verifies the nodes.
     """
     workspace = Workspace.open(options.cluster)
     request = Request(

@@ -1,4 +1,4 @@
-"""The steps of `cluster node remove`. A machine gives up its services before it is uninstalled and forgotten."""
+"""The steps of `cluster node remove`: hand over the node's services, uninstall them, and edit the topology."""
 
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import asdict
@@ -73,7 +73,7 @@ def finish_removal(workspace: Workspace, options: Options, result: Result) -> in
 
 
 def refuse(workspace: Workspace, nodes: Sequence[str], options: Options) -> None:
-    """Raise ClusterError if the nodes do not exist, are needed, or are all nodes."""
+    """Raise ClusterError if the nodes do not exist, are still needed, or are all the nodes of the cluster."""
     for node in nodes:
         workspace.host(node)
     if set(nodes) >= set(workspace.topology.nodes):
@@ -85,7 +85,7 @@ def refuse(workspace: Workspace, nodes: Sequence[str], options: Options) -> None
 
 
 def refusal(workspace: Workspace, nodes: Sequence[str]) -> Refusal:
-    """Return the error if the topology would not be valid without the nodes."""
+    """Return the message and hint to use if the topology would not be valid without the nodes."""
     members = [group for group in cluster_of(workspace.topology).members() if group.instead]
     hints = (group.instead.format(node=node) for group in members for node in nodes if node in group.nodes)
     hint = next(hints, f"add another node first: cluster node add NAME --like {nodes[0]}")
@@ -93,7 +93,12 @@ def refusal(workspace: Workspace, nodes: Sequence[str]) -> Refusal:
 
 
 def consequence(silent: Mapping[str, str], lost: Sequence[str], *, lab: bool) -> str:
-    """Return what the removal does, for the confirmation. lost: data that no other node has."""
+    """Return what the removal does, for the confirmation prompt.
+
+    Args:
+        silent: The machines that do not answer, each with the reason.
+        lost: Descriptions of the data that no other node has.
+    """
     if lab:
         return f"this deletes the nodes with their data{'; lost: ' if lost else ''}{', '.join(lost)}"
     left = "".join(f"; {node} does not answer ({why}), and is left as it is" for node, why in silent.items())
@@ -109,9 +114,9 @@ def write(options: Options, nodes: Sequence[str]) -> None:
 
 
 def has_to_retire(topology: Topology, nodes: Sequence[str]) -> bool:
-    """Return whether nodes must give up their services first.
+    """Return whether the nodes must hand over their services before they are removed from the topology.
 
-    These are all existing machines, and the nodes of a lab whose services declare it.
+    Existing machines always must. A lab node must only if one of its services sets `leaves_first`.
     """
     members = cluster_of(topology).members()
     return not topology.is_lab or any(group.leaves_first and {*nodes} & {*group.nodes} for group in members)
@@ -120,10 +125,12 @@ def has_to_retire(topology: Topology, nodes: Sequence[str]) -> bool:
 def retire(
     workspace: Workspace, nodes: Sequence[str], silent: Collection[str], options: Options, result: Result
 ) -> bool:
-    """Let nodes give up their services, and uninstall everything from machines. Return whether that succeeded.
+    """Take the nodes out of their services, and uninstall existing machines. Return whether that succeeded.
 
-    The load balancers are changed first, so that no client notices it. silent: machines that are only removed from
-    the topology.
+    The load balancers are changed first, so that clients notice nothing.
+
+    Args:
+        silent: The machines that do not answer. They are only removed from the topology.
     """
     answering = [node for node in nodes if node not in silent]
 

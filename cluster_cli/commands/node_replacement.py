@@ -1,4 +1,4 @@
-"""The steps of `cluster node replace`: others take over, and a new machine gets its services and data."""
+"""The steps of `cluster node replace`: other nodes take over, then a new machine gets the services and data."""
 
 import json
 from collections.abc import Mapping
@@ -30,7 +30,11 @@ NEW_MACHINE = "the new machine becomes {}, and the old one is uninstalled if it 
 
 
 def replace_node(node: str, settings: Mapping[str, str], options: Options) -> int:
-    """Replace the machine of a node. settings: new ones in the topology. Return the exit code."""
+    """Replace the machine of a node. Return the exit code.
+
+    Args:
+        settings: The node's new settings for the topology: `address`, `host` (for SSH) or `release`.
+    """
     workspace, timeline = Workspace.open(options.cluster), Timeline()
     workspace.host(node)
     refuse_settings(workspace, node, settings)
@@ -63,7 +67,11 @@ def replace_node(node: str, settings: Mapping[str, str], options: Options) -> in
 
 
 def replacement(node: str, settings: Mapping[str, str], options: Options, result: Result | None = None) -> Turn:
-    """Return how a node gets a new machine. result: receives what is left on the old one."""
+    """Return the change that gives a node a new machine.
+
+    Args:
+        result: Records what was uninstalled from the old machine, and which services are left on it.
+    """
     result = result or Result("replace", [node])
 
     def work(workspace: Workspace) -> None:

@@ -1,4 +1,4 @@
-"""Take a node out of use while it is changed. The topology file stays as it is, so `cluster up` also ends this."""
+"""Drain a node while it is changed. The topology file is not edited, so `cluster up` also undrains the node."""
 
 from collections.abc import Collection, Sequence
 from dataclasses import replace
@@ -20,11 +20,15 @@ from cluster_cli.render.workspace import Workspace, short_path
 from cluster_cli.runs.outcome import errors
 
 STAGES = ("load_balancer", "keepalived")
-UNUSED = Refusal("the node cannot be drained", "")  # the caller continues without it
+UNUSED = Refusal("the node cannot be drained", "")  # never shown: the caller continues without draining
 
 
 def open_drained(options: Options, serving: Collection[str] = ()) -> Workspace:
-    """Return the workspace with all nodes drained whose change has not ended. serving: except for these."""
+    """Return the workspace in which every node with an unfinished change is drained.
+
+    Args:
+        serving: Nodes that are not drained, even though their change is unfinished.
+    """
     drained = workspace = Workspace.open(options.cluster)
     nodes: list[str] = []
     for node in progress.unfinished(workspace):
@@ -34,7 +38,10 @@ def open_drained(options: Options, serving: Collection[str] = ()) -> Workspace:
 
 
 def without_traffic(workspace: Workspace, nodes: Sequence[str]) -> Workspace | None:
-    """Return the workspace with drained nodes; None if that is not possible, or if the last one has no clients."""
+    """Return the workspace in which the nodes are drained.
+
+    Return None if they cannot be drained, or if the last of them is already drained or serves no clients.
+    """
     if workspace.topology.nodes[nodes[-1]].drained:
         return None
     try:
@@ -51,9 +58,9 @@ def drain(text: str, node: str) -> str:
 
 
 def direct_traffic(workspace: Workspace, options: Options) -> None:
-    """Let the load balancers send requests as in this topology. Raises ClusterError if that fails.
+    """Apply the workspace's topology to the load balancers. Raises ClusterError if that fails.
 
-    Only they are contacted. One that does not answer keeps its settings.
+    No other node is contacted. A load balancer that does not answer keeps its settings.
     """
     if stages := stages_for(set(workspace.inventory.groups()), STAGES):
         roles = [role for stage in stages for role in stage.roles]
@@ -68,10 +75,14 @@ def apply_all(
     nodes: Sequence[str] = (),
     needed: Collection[str] = (),
 ) -> None:
-    """Apply a topology without verification. only, nodes: stages and nodes; empty for all.
+    """Apply a topology without verification.
 
-    Raises ClusterError if anything fails, and KeyboardInterrupt if the run was interrupted. Nodes that do not
-    answer are only reported, except for those in `needed`.
+    Raises ClusterError if anything fails, and KeyboardInterrupt if the run was interrupted.
+
+    Args:
+        only: The stages to run; empty for all.
+        nodes: The nodes to apply the topology to; empty for all.
+        needed: The nodes that must answer. Other nodes that do not answer are only reported.
     """
     request = Request(
         nodes=nodes,

@@ -1,4 +1,4 @@
-"""Change nodes one after the other: others take over, the node changes, is tested, and serves clients again."""
+"""Change one node at a time: drain it, change it, test it, and let it serve clients again."""
 
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
@@ -27,9 +27,12 @@ MOVE = "move"
 class Turn:
     """The change of one node.
 
-    what: a description. work: carries it out, with the topology in which the node is drained. put_back: restores
-    the previous state; None if that is not possible. remains: packages that keep their new version then.
-    replacing: whether the node loses its data.
+    Attributes:
+        what: The description that follows the node's name in the output, for example "installs its updates".
+        work: Makes the change. It is called with the workspace in which the node is drained.
+        put_back: Rolls the change back; None if that is not possible.
+        remains: The packages that keep their new version after a rollback.
+        replacing: Whether the node gets a new machine, and so loses its data.
     """
 
     node: str
@@ -41,8 +44,8 @@ class Turn:
 
 
 def take_turns(turns: Sequence[Turn], options: Options, timeline: Timeline) -> None:
-    """Change the nodes. The first failure ends it: raises ClusterError with the state of the cluster."""
-    changed = ""  # the last node; it gets requests again when the next one gives them up, which saves a run
+    """Change the nodes in order. At the first failure, print which nodes are done, and raise ClusterError."""
+    changed = ""  # the previous node; it is undrained in the run that drains the next node, which saves a run
     for number, turn in enumerate(turns):
         try:
             take_turn(turn, changed, options, timeline)
@@ -56,7 +59,11 @@ def take_turns(turns: Sequence[Turn], options: Options, timeline: Timeline) -> N
 
 
 def show_state(turns: Sequence[Turn], last: int, options: Options) -> None:
-    """Print which nodes are done after a failure or an interruption. last: the number of the last turn."""
+    """Print which nodes are done after a failure or an interruption.
+
+    Args:
+        last: The index of the turn that was not completed.
+    """
     done, waiting = ([each.node for each in part] for part in (turns[:last], turns[last + 1 :]))
     node = turns[last].node
     drained = is_drained(open_drained(options), Workspace.open(options.cluster), node)
@@ -67,9 +74,10 @@ def show_state(turns: Sequence[Turn], last: int, options: Options) -> None:
 
 
 def take_turn(turn: Turn, changed: str, options: Options, timeline: Timeline) -> None:
-    """Change one node. Raises ClusterError if that fails, after the node was put back if possible.
+    """Change one node. If that fails, roll the change back if possible, and raise ClusterError.
 
-    changed: the node before, which gets requests again.
+    Args:
+        changed: The node that was changed before this one, and is now undrained; empty if there is none.
     """
     node = turn.node
     workspace = open_drained(options, serving=(node, changed))
@@ -123,7 +131,7 @@ def change_and_check(
 def after_failure(
     turn: Turn, drained: Workspace, options: Options, timeline: Timeline, error: ClusterError
 ) -> ClusterError:
-    """Put a node back if possible, and tell its state. Return the error with the next step."""
+    """Roll the change of a node back if possible, and print its state. Return the error with the next step."""
     state = "could not be drained before, so clients can notice the failure"
     if drained.topology.nodes[turn.node].drained:
         state = "gets no new requests until its change is completed"
@@ -143,7 +151,7 @@ def after_failure(
 
 
 def return_traffic(node: str, options: Options, timeline: Timeline) -> None:
-    """Let a changed node serve clients as in the topology file. node: empty for none."""
+    """Undrain a changed node, unless the topology file itself drains it. Do nothing if `node` is empty."""
     if not node:
         return
     workspace = open_drained(options, serving=(node,))
@@ -154,5 +162,10 @@ def return_traffic(node: str, options: Options, timeline: Timeline) -> None:
 
 
 def is_drained(workspace: Workspace, usual: Workspace, node: str) -> bool:
-    """Return whether a node is drained only while it is changed. usual: the topology before and afterwards."""
+    """Return whether a node is drained only for the duration of its change.
+
+    Args:
+        workspace: The workspace during the change.
+        usual: The workspace before and after the change.
+    """
     return workspace.topology.nodes[node].drained and not usual.topology.nodes[node].drained

@@ -17,7 +17,7 @@ from cluster_cli.commands.completion import files, node_names
 Function = TypeVar("Function", bound=Callable[..., Any])
 LAB = Path("inventories/lab")
 VARIABLE = "CLUSTER_TOPOLOGY"
-DEFAULT = f"Default: ${VARIABLE}, the current directory, or inventories/lab in it."
+DEFAULT = f"Default: the first that exists of ${VARIABLE}, ./topology.yml and ./inventories/lab/topology.yml."
 # Keys of a context's meta: the cluster that was given with -C, and the one that was given before a subcommand.
 FROM_OPTION, FROM_GROUP = f"{__name__}.option", f"{__name__}.noun"
 
@@ -35,10 +35,10 @@ class LazyChoice(click.Choice[str]):
 
 
 class StageChoice(LazyChoice):
-    """A stage, or a playbook in the topology, which `selected_stages` checks."""
+    """The name of a stage, or of a playbook in the topology. `selected_stages` checks later that it exists."""
 
     def convert(self, value: Any, param: click.Parameter | None, ctx: click.Context | None) -> Any:
-        """Return the name. Raises BadParameter if it can be neither."""
+        """Return the name. Raises BadParameter if it is neither a stage nor a valid name for a playbook."""
         from cluster_cli.topology.fields import NAME
 
         is_other = isinstance(value, str) and re.fullmatch(NAME.form, value) and value != "lab"
@@ -46,7 +46,7 @@ class StageChoice(LazyChoice):
 
 
 class RenamedOption(click.Option):
-    """An option whose last name is that of earlier versions. The help omits it."""
+    """An option whose last name is kept for compatibility with earlier versions. The help omits that name."""
 
     def get_help_record(self, ctx: click.Context) -> tuple[str, str] | None:
         """Return the names and the description."""
@@ -91,7 +91,7 @@ def default_cluster() -> Path:
 
 
 def same_cluster(one: str, other: str) -> bool:
-    """Return whether two paths mean the same cluster: a directory, and the topology.yml in it."""
+    """Return whether two paths mean the same cluster. A directory equals the topology.yml in it."""
     paths = (Path(path).resolve() for path in (one, other))
     return len({path.parent if path.name == FILE_NAME else path for path in paths}) == 1
 
@@ -127,7 +127,7 @@ def cluster_path_if_any(context: click.Context, parameter: click.Parameter, valu
 
 
 def store_option(context: click.Context, _parameter: click.Parameter, value: str | None) -> None:
-    """Store the value of -C for the argument, which click reads later."""
+    """Store the value of -C, so that the callback of the argument CLUSTER, which runs later, can read it."""
     context.meta[FROM_OPTION] = value
 
 
@@ -162,7 +162,7 @@ def cluster_decorator(
         callback=store_option,
         is_eager=True,
         expose_value=False,
-        help=f"Same as the argument CLUSTER: directory with the topology.yml, or the file. {DEFAULT}",
+        help=f"Same as the argument CLUSTER: a topology file, or a directory with a topology.yml. {DEFAULT}",
     )
     return lambda function: argument(option(function))
 
@@ -176,19 +176,23 @@ cluster_option = click.option(
     envvar=VARIABLE,
     metavar="CLUSTER",
     shell_complete=files,
-    help=f"Directory with the topology.yml, or the file. {DEFAULT}",
+    help=f"A topology file, or a directory with a topology.yml. {DEFAULT}",
 )
 group_cluster_option = click.option(
     "-C",
     "--cluster",
     envvar=VARIABLE,
     metavar="CLUSTER",
-    help=f"Directory with the topology.yml, or the file. {DEFAULT}",
+    help=f"A topology file, or a directory with a topology.yml. {DEFAULT}",
 )
 
 
 def output_as(scripts: str) -> Callable[[Function], Function]:
-    """Return the option -o. scripts: what JSON output consists of."""
+    """Return the option -o.
+
+    Args:
+        scripts: The description of the JSON output, for the help text.
+    """
     return click.option(
         "-o",
         "--output",
@@ -214,14 +218,14 @@ node_argument = click.argument("node", shell_complete=node_names)
 full_option = click.option(
     "--full",
     is_flag=True,
-    help="Run every role on every node. Default: skip roles whose settings and nodes have not changed.",
+    help="Run every role on every node. Default: skip a role if neither its settings nor the node have changed.",
 )
 plain_option = click.option("--plain", is_flag=True, help="Print plain progress lines, even on a terminal.")
 yes_option = click.option("-y", "--yes", is_flag=True, help="Do not ask for confirmation.")
 
 
 def detail_option(function: Function) -> Function:
-    """Add the options -v and -q. The last one applies. The function gets it as `detail`."""
+    """Add the options -v and -q. If both are given, the last one wins. The function gets it as `detail`."""
     verbose = click.option(
         "-v", "--verbose", "detail", flag_value="verbose", help="Also print every change and every check."
     )

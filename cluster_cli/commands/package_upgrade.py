@@ -1,4 +1,4 @@
-"""Updates of packages: those that each node can install, and how it installs them."""
+"""Package updates: find out which updates each node can install, and install them."""
 
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
@@ -22,7 +22,14 @@ FINAL = "the first node with {}; the package mirrors no longer have the old vers
 
 @dataclass
 class PackageUpgrade:
-    """An upgrade of packages. nodes: only these; names: of packages; reboots: nodes that need one afterwards."""
+    """An upgrade of packages.
+
+    Attributes:
+        nodes: The nodes to upgrade; empty for all.
+        names: The packages to upgrade; empty if none were named.
+        everything: Whether to install all updates, and not only security updates.
+        reboots: Collects the nodes that need a reboot after the upgrade.
+    """
 
     workspace: Workspace
     options: Options
@@ -34,7 +41,7 @@ class PackageUpgrade:
     def plan(self) -> UpgradePlan:
         """Return the plan. Raises ClusterError for a package without updates, or if a given node does not answer.
 
-        Other nodes that do not answer are left out: the rest still need security updates.
+        If no nodes were named, those that do not answer are left out, so that the others still get updates.
         """
         topology, document = self.workspace.topology, gather(self.workspace.topology, self.workspace.inventory)
         names = self.nodes or [node for node, row in document["nodes"].items() if row["reachable"]]
@@ -99,12 +106,12 @@ class PackageUpgrade:
 
 
 def continued_first(nodes: Sequence[str], continued: Sequence[str]) -> list[str]:
-    """Return the nodes with those first whose change was interrupted."""
+    """Return the nodes, starting with those whose change was interrupted."""
     return sorted(nodes, key=lambda node: node not in continued)
 
 
 def refuse_incomplete(systems: Mapping[str, System]) -> None:
-    """Raise ClusterError if a node is between two releases: its updates would be those of the new one."""
+    """Raise ClusterError if a node's release upgrade is incomplete: updates would come from the new release."""
     for node, system in systems.items():
         if system.upgrading:
             raise ClusterError(

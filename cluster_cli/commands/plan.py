@@ -50,9 +50,9 @@ def command(
 ) -> None:
     """Show what `up` would change, and change nothing.
 
-    The summary lists what is created, changed, restarted and stopped, with the
-    nodes. The diff of each change follows; on a terminal, only if it fits, or with
-    --diff.
+    The summary lists what would be created, changed, restarted and stopped, and on which
+    nodes. The diff of each change follows. On a terminal, the diffs are shown only if
+    they fit on the screen, or with --diff.
 
     The command also lists services in use that `up` would replace, stop or block,
     and how to keep them.

@@ -19,11 +19,13 @@ from cluster_cli.commands.database_options import database_argument, operation_o
 def command(database: str | None, without: tuple[str, ...], **rest: Any) -> None:
     """Restart DATABASE after all of its nodes stopped, from the node with the latest data.
 
-    The command asks every node for the position of its data, and shows it. If all
-    nodes answer, no data can be lost, and there is no confirmation (`cluster up`
-    does the same). If a node does not answer, it may have writes that the others
-    lack, so the command stops. Name the node with --without if it is permanently
-    lost; you must then confirm the possible loss.
+    The command asks every node for its replication position, and shows the positions. If
+    all nodes answer, no data can be lost, so you are not asked to confirm. In that case
+    `cluster up` also restarts the database.
+
+    A node that does not answer may have writes that the other nodes lack, so the command
+    stops. If that node is permanently lost, name it with --without. You must then confirm
+    that its writes may be lost.
 
     \b
     cluster recover main --dry-run         show the position of every node

@@ -33,7 +33,7 @@ For completion and hover text in an editor, start the file with
 
 Names consist of lower-case letters, digits and "-", begin with a letter, and have at most 40 characters.
 Durations are numbers with `ms`, `s`, `m`, `h` or `d`, such as `500ms` or `2s`."""
-# Together they form one valid topology. The examples of other sections come from the full template.
+# These examples together form one valid topology. Those of the other sections come from the full template.
 EXAMPLES = {
     "node_defaults": "node_defaults: {site: rack1, ssh: {port: 2222}}",
     "name": "name: shop",

@@ -10,9 +10,9 @@ from cluster_cli.commands.verbs import VERBS
 
 NOTE = "<!-- Made by `python -m cluster_cli.commands.reference` from the commands. Do not edit. -->"
 INTRO = """\
-`CLUSTER` is a directory with a `topology.yml`, or the file. Commands take it with `-C`; those without another
-argument also accept it without `-C`. The default is the environment variable `CLUSTER_TOPOLOGY`, then the current
-directory, then `inventories/lab` in it.
+`CLUSTER` is a topology file, or a directory that contains a `topology.yml`. Name it with `-C CLUSTER`. If a
+command has no other argument, `-C` can be omitted. If you name no cluster, the first of these that exists is used:
+the environment variable `CLUSTER_TOPOLOGY`, `./topology.yml`, `./inventories/lab/topology.yml`.
 
 Results go to standard output; progress, hints and errors go to standard error. Every command has `-h`. See also
 [exit codes](exit-codes.md), [environment variables](environment.md) and the [topology file](topology.md)."""

@@ -33,8 +33,12 @@ from cluster_cli.topology.model import Topology
 class ReleaseUpgrade:
     """An upgrade to a new release.
 
-    nodes: only these; reboots: machines that need one afterwards. old: releases by node; incomplete: machines
-    whose upgrade was interrupted.
+    Attributes:
+        nodes: The nodes to upgrade; empty for all.
+        release: The name of the new Debian release.
+        reboots: Collects the machines that need a reboot after the upgrade.
+        old: The release of each node before the upgrade.
+        incomplete: The machines whose earlier upgrade was interrupted.
     """
 
     workspace: Workspace
@@ -100,7 +104,8 @@ class ReleaseUpgrade:
     def turn(self, plan: NodePlan) -> Turn:
         """Return how a node is changed.
 
-        A lab node can get its old release again, unless it has a database: MariaDB cannot copy newer data.
+        A lab node can be rolled back to its old release, unless it runs a database: an older MariaDB cannot use
+        a copy of the data of a newer one.
         """
         if self.workspace.topology.is_lab:
             turn, old = replacement(plan.node, {"release": self.release}, self.options), self.old[plan.node]
@@ -122,7 +127,7 @@ class ReleaseUpgrade:
         system_tables.adapt(workspace, node)
 
     def finish(self) -> None:
-        """If all nodes of a lab have the new release, set it once in the topology file."""
+        """After a whole lab was upgraded, replace the `release` of each node with `lab.release` in the file."""
         workspace = Workspace.open(self.options.cluster)
         topology = workspace.topology
         if not topology.is_lab or topology.lab.release == self.release or self.nodes:
@@ -136,7 +141,7 @@ class ReleaseUpgrade:
 
 
 def refuse_own_image(topology: Topology) -> None:
-    """Raise ClusterError for a lab whose nodes have an image of the user."""
+    """Raise ClusterError if the lab uses a custom image (`lab.image`), which determines its release."""
     if topology.lab.image:
         raise ClusterError(
             "the release of this lab is that of its image",
@@ -147,7 +152,11 @@ def refuse_own_image(topology: Topology) -> None:
 
 
 def refuse_open_updates(systems: Mapping[str, System], continued: Collection[str]) -> None:
-    """Raise ClusterError if updates of the old release are missing. continued: nodes in the middle of a change."""
+    """Raise ClusterError if a node has not installed all updates of its current release.
+
+    Args:
+        continued: The nodes whose upgrade was interrupted. They are not checked.
+    """
     for node, system in systems.items():
         count = sum(not update.held for update in system.updates)
         if count and node not in continued:
@@ -160,7 +169,7 @@ def refuse_open_updates(systems: Mapping[str, System], continued: Collection[str
 
 
 def refuse_older(releases: Mapping[str, str], wanted: str, *, lab: bool) -> None:
-    """Raise ClusterError if a node has a newer release, or an unknown one. lab: whether nodes are containers."""
+    """Raise ClusterError if a node has a newer release than the wanted one, or an unknown release."""
     for node, release in releases.items():
         if release not in ORDER or ORDER.index(release) > ORDER.index(wanted):
             why = "a system cannot return to an older release"

@@ -19,25 +19,32 @@ if TYPE_CHECKING:
 @click.option(
     "--to",
     type=click.Choice(["scratch", "cluster"]),
-    help="scratch: a separate instance. cluster: in place, on the nodes of the running database.",
+    help="Where to restore to. `scratch`: a separate instance on the backup node. `cluster`: in place, on the "
+    "nodes of the running database.",
 )
 @click.option(
     "--at",
     metavar="TIME|GTID",
-    help="Point in time: a date and time, local unless it has an offset such as +00:00, or a GTID position. "
-    "Default: the latest possible.",
+    help="Point in time to restore to: a GTID position, or a date and time (local time, unless it has an offset "
+    "such as +00:00). Default: the latest possible.",
 )
 @click.option(
     "--backup",
     metavar="ID",
-    help="Backup to start from (`cluster backups`). Default: the last one before that time.",
+    help="ID of the backup to start from, as listed by `cluster backups`. Default: the last backup before the "
+    "point in time.",
 )
 @click.option(
-    "--before-query", "pattern", metavar="PATTERN", help="Restore to just before the statement that matches."
+    "--before-query",
+    "pattern",
+    metavar="PATTERN",
+    help="Restore to just before the statement that matches this regular expression.",
 )
-@click.option("--since", metavar="TIME", help="Search for the statement from this time on. Default: one day ago.")
 @click.option(
-    "--table", metavar="SCHEMA.TABLE", help="Restore only this table, beside the existing one, with another name."
+    "--since", metavar="TIME", help="With --before-query: search from this time on. Default: one day ago."
+)
+@click.option(
+    "--table", metavar="SCHEMA.TABLE", help="Restore only this table, under a new name. The existing table stays."
 )
 @click.option(
     "--into",
@@ -53,7 +60,7 @@ if TYPE_CHECKING:
     metavar="NODE",
     help="Backup node to restore from. Default: the first one; with --node, the one with the latest data.",
 )
-@click.option("--discard", "discard", is_flag=True, help="Delete the separate instance.")
+@click.option("--discard", "discard", is_flag=True, help="Delete the separate instance that --to scratch created.")
 @click.option("--undo", "undo", is_flag=True, help="Return to the data from before the restore.")
 @click.option(
     "--delete-previous",
@@ -89,45 +96,48 @@ def command(
     output: str,
 ) -> None:
     """Restore a database to a point in time, on a backup node or in place. Also restores files,
-    caches, and the cluster's own files.
+    caches, the topology and the secrets.
 
     For a database, choose the target with --to, --node or --table. DATABASE can also be
     the name of a cache or of an entry under backup.files, or `cluster` for the topology
     and the secrets.
 
     --at gives the point in time: a date and time, or a GTID position (for MySQL, a
-    GTID set as in @@gtid_executed). With --before-query, it is just before the
-    statement that matches a regular expression; case does not matter. Exactly one
+    GTID set as in @@gtid_executed). With --before-query, the point in time is just before
+    the statement that matches a regular expression; case does not matter. Exactly one
     statement must match: --dry-run lists all that do, with their times and positions.
 
     --to scratch creates a separate instance on the backup node, and does not change the
-    running database. It is available at a socket until you delete it with --discard.
+    running database. The instance listens on a Unix socket until you delete it with
+    --discard.
 
-    --to cluster restores in place: the running database, on all of its nodes. It stays in
-    use until the restored data is on the first node. Then it stops: briefly with Galera,
-    otherwise until all nodes have copied the data. You must type the database's name to
-    confirm. The nodes keep the previous data: --undo returns to it, and --delete-previous
-    deletes it. If the command is interrupted, repeat it to continue.
+    --to cluster restores in place: it replaces the data of the running database on all of
+    its nodes. The database stays in use until the restored data is on the first node. Then
+    it is unavailable: briefly with Galera, otherwise until all nodes have copied the data.
+    You must type the database's name to confirm. The nodes keep the previous data: --undo
+    returns to it, and --delete-previous deletes it. If the command is interrupted, repeat
+    it to continue.
 
-    Files and caches: with --into DIRECTORY, they are restored to a new directory on this
-    machine; with --to cluster, to their original paths, where existing files are moved
-    aside. A cache stops briefly. The topology and the secrets need --into.
+    Files and caches are restored either to a new directory on this machine (--into
+    DIRECTORY), or to their original paths on the nodes (--to cluster). With --to cluster,
+    existing files are moved aside, and a cache stops briefly. The topology and the secrets
+    can only be restored with --into.
 
     --node restores one node of the running database, for example after its disk was
-    lost or its data became corrupt. The data comes from the latest backup and binary
-    logs, and the missing changes from the other nodes, which stay in use. If the node
-    takes writes, move them first: cluster switchover. This command can also be repeated
-    and undone with --undo, and its previous data deleted with --delete-previous.
+    lost or its data became corrupt. The node gets the latest backup and the binary logs,
+    and then replicates the remaining changes from the other nodes, which stay in use. If
+    the node takes writes, first move them with `cluster switchover`. As with --to cluster,
+    you can repeat an interrupted command, and use --undo and --delete-previous.
 
-    --table restores one table beside the existing one, as TABLE_restored_TIME, without
-    foreign keys and triggers.
+    --table restores one table under the name TABLE_restored_TIME, without foreign keys and
+    triggers. The existing table is not changed.
 
     \b
     cluster restore main --to scratch --at 2026-11-27T14:03:27   a separate instance
     cluster restore main --to cluster --at 2026-11-27T14:03:27   the running database
     cluster restore main --undo                                  back to the previous data
     cluster restore main --node db3                              one node of the database
-    cluster restore main --table shop.orders                     one table, beside the existing one
+    cluster restore main --table shop.orders                     one table, under a new name
     cluster restore main --before-query 'drop table' --dry-run   find a statement
     cluster restore uploads --to cluster                         files under backup.files.uploads
     cluster restore cluster --into shop-as-it-was                topology and secrets
@@ -186,7 +196,10 @@ def command(
 def chosen_nodes(
     workspace: "Workspace", database: str | None, node: str | None, source: str | None
 ) -> tuple[str | None, str | None]:
-    """Return the node of the database to restore, and the backup node, which --node can also name."""
+    """Return the database node to restore, and the backup node to restore from.
+
+    If --node names a node that does not belong to the database, it is taken as the backup node.
+    """
     databases = workspace.topology.databases
     candidates = [databases[database]] if database in databases else list(databases.values())
     if node is None or any(node in each.nodes for each in candidates):
@@ -199,7 +212,7 @@ def chosen_nodes(
 def run_on_node(
     workspace: "Workspace", request: "RestoreRequest", *, yes: bool, undo: bool, delete_previous: bool, output: str
 ) -> None:
-    """Restore one node, undo that or delete the previous data, and print the result."""
+    """Restore one node, undo its restore, or delete its previous data. Then print the result."""
     from cluster_cli.operations.backups import one_node
     from cluster_cli.render.workspace import command_line
 
@@ -229,7 +242,7 @@ def restore_files(
     undo: bool,
     delete_previous: bool,
 ) -> "RestoreResult":
-    """Restore files of nodes, or the cluster's own files."""
+    """Restore files of nodes, or the topology and the secrets."""
     from cluster_cli.operations.backups import filesets, own_files
 
     if names.own and folder and request.database and not (to or undo or delete_previous):
@@ -240,7 +253,7 @@ def restore_files(
         or sum(map(bool, (folder, to == "cluster", undo, delete_previous))) != 1
     ):
         ways = "cluster restore NAME --into DIRECTORY, --to cluster, --undo or --delete-previous"
-        raise click.UsageError(f"to restore files of nodes: {ways}; the cluster's own files: --into DIRECTORY")
+        raise click.UsageError(f"to restore files of nodes: {ways}; topology and secrets: --into DIRECTORY")
     name = names.sets[0]
     if folder:
         return filesets.restore_into(workspace, name, request, folder)
@@ -274,10 +287,11 @@ def run_restore(
     undo: bool,
     delete_previous: bool,
 ) -> "RestoreResult":
-    """Run the requested kind of restore, or discard, undo one, or delete the previous data."""
+    """Do what the options ask for: restore, discard the separate instance, undo, or delete the previous data."""
     from cluster_cli.operations.backups import in_place, one_table, restoring, statement_search
 
-    # After a restore began, the statement is in an earlier history, where the search does not find it.
+    # Do not search again when continuing an in-place restore. The statement is then in the binary logs from
+    # before the restore, which the search does not read.
     if search[0] and not (to == "cluster" and in_place.has_unfinished_restore(workspace, request)):
         search_result = statement_search.find_statement(workspace, request, search[0], search[1])
         if isinstance(search_result, restoring.RestoreResult):

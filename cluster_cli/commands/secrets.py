@@ -20,11 +20,12 @@ from cluster_cli.commands.options import (
 @output_option
 @click.pass_context
 def command(context: click.Context, cluster: str | None, output: str) -> None:
-    """List, show and change the cluster's passwords and keys. Without a command, list them without values.
+    """List, show and change the cluster's passwords and keys. Without a subcommand, list them without values.
 
-    `cluster up` creates missing ones. They are stored encrypted in secrets.yml beside
-    the topology. Back up this file and its key, which is in
-    ~/.config/cluster/NAME/vault-key or in the file or program CLUSTER_VAULT_KEY_FILE.
+    `cluster up` creates missing secrets. They are stored encrypted in secrets.yml, in the
+    directory of the topology. Back up this file and its key. The key is in
+    ~/.config/cluster/NAME/vault-key, unless CLUSTER_VAULT_KEY_FILE names another key file
+    or a program that prints the key.
 
     \b
     cluster secrets -C shop                                list secrets and their purpose
@@ -83,7 +84,8 @@ def show(cluster: Path, name: str) -> None:
 @click.option(
     "--keep-old",
     is_flag=True,
-    help="Stop when both values work, so that you can change your applications. Repeat without it to continue.",
+    help="Pause the rotation while both the old and the new value work, so that you can update your applications. "
+    "To finish, repeat the command without this option.",
 )
 @plain_option
 @click.pass_context
@@ -131,12 +133,12 @@ def rotate(context: click.Context, cluster: Path, name: str, keep_old: bool, pla
 def rekey(cluster: Path) -> None:
     """Create a new key and encrypt the secrets with it. The values do not change, and no node is contacted.
 
-    Use it if somebody may have seen the key; then also rotate the secrets. If it is
-    interrupted, run it again: the secrets stay readable. Copy the new key to other
+    Use it if somebody may have seen the key; then also rotate the secrets. If the command
+    is interrupted, run it again: the secrets stay readable. Copy the new key to other
     control machines, to CI and to your backup.
 
-    The old key is kept beside the new one, because other files may be encrypted with
-    it, such as the key of your own certificate. They stay readable.
+    The old key is kept next to the new one, so that other files encrypted with it stay
+    readable, such as the private key of a certificate that you supplied.
 
     If the key comes from a helper program, or the secrets are kept with sops, the
     command shows how to change the key there.

@@ -37,7 +37,7 @@ def command(context: click.Context, cluster: Path, watch: bool, every: float, ou
     from cluster_cli.base.errors import Exit
     from cluster_cli.commands.show.console import show
     from cluster_cli.commands.show.status import table
-    from cluster_cli.commands.show.watch import watch as keep_looking
+    from cluster_cli.commands.show.watch import watch as watch_status
     from cluster_cli.lab.workspace_lab import is_down
     from cluster_cli.nodes.lock.current_run import at_work_here, sentence
     from cluster_cli.operations.drills.last import last_drills
@@ -58,7 +58,7 @@ def command(context: click.Context, cluster: Path, watch: bool, every: float, ou
         return document
 
     if watch:
-        keep_looking(read_status, every, as_json=output == "json")
+        watch_status(read_status, every, as_json=output == "json")
         return
     if output != "json" and not at_work_here(workspace.paths.lock) and is_down(workspace):
         click.echo(f"the lab {workspace.topology.name} is down")

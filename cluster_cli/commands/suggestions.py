@@ -1,4 +1,4 @@
-"""Commands that errors suggest. Most errors do not know how the user named the cluster."""
+"""Add `-C CLUSTER` to hints that suggest a command. The code that raises an error rarely knows that path."""
 
 import re
 import shlex
@@ -13,7 +13,8 @@ WORD = re.compile(r"'[^']*'|[^\s`;,]+")
 def with_cluster(hint: str, cluster: str) -> str:
     """Return a hint that names the cluster if its commands would otherwise act on the default one.
 
-    cluster: as the user named it; empty for the default.
+    Args:
+        cluster: The cluster as the user named it; empty if it is the default cluster.
     """
     commands = {match[1] for match in COMMAND.finditer(hint)} - {"init"}
     if not cluster or not commands or names_cluster(hint, cluster):

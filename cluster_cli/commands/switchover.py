@@ -9,7 +9,7 @@ from cluster_cli.commands.database_options import database_argument, operation_o
 
 @click.command(short_help="Move the writes of a database or cache to another node.")
 @database_argument
-@click.option("--to", metavar="NODE", help="The new node for writes. Default: the most suitable one.")
+@click.option("--to", metavar="NODE", help="The node that will take the writes. Default: the most suitable one.")
 @operation_options
 def command(database: str | None, to: str | None, **rest: Any) -> None:
     """Move the writes of DATABASE, or of a cache, to another node without losing any.

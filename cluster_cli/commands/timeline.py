@@ -1,4 +1,4 @@
-"""Tell what a command does with each node, and when."""
+"""Print what a command does with each node, and when."""
 
 import time
 from dataclasses import dataclass, field
@@ -12,7 +12,12 @@ from cluster_cli.render.workspace import Workspace
 
 @dataclass
 class Timeline:
-    """What happened when. rows: seconds since the start, node and text, also for the JSON output."""
+    """The steps of a command, with their times.
+
+    Attributes:
+        began: The value of time.monotonic() when the command began.
+        rows: For each step, the `seconds` since the start, the `node` and a `text`. Part of the JSON output.
+    """
 
     began: float = field(default_factory=time.monotonic)
     rows: list[dict[str, Any]] = field(default_factory=list)

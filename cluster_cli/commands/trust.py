@@ -19,8 +19,8 @@ def command(cluster: Path, yes: bool, node: str) -> None:
     """Replace the stored SSH host key of NODE with the key that it presents now.
 
     Use it after a machine was reinstalled. The command shows both fingerprints, and
-    you must type the node's name to confirm. First compare the new fingerprint on
-    the console of the node.
+    you must type the node's name to confirm. Before you do, compare the new fingerprint
+    with the one that the node's console shows.
     """
     from cluster_cli.render.workspace import Workspace, command_line
     from cluster_cli.runs.run import noted

@@ -29,8 +29,8 @@ if TYPE_CHECKING:
     multiple=True,
     metavar="STAGE",
     type=StageChoice(lambda: ["lab", *stage_names()]),
-    help="Only this stage, such as database, or one of your playbooks. Can be repeated. With lab alone, only "
-    "create the nodes.",
+    help="Only this stage, such as database, or one of your playbooks. Can be repeated. `--only lab` just creates "
+    "the containers of a lab.",
 )
 @click.option(
     "--restore-from",
@@ -43,13 +43,14 @@ if TYPE_CHECKING:
     "--recovery-sheet",
     "saved",
     type=click.Path(exists=True, dir_okay=False, path_type=Path),
-    help="With --restore-from: file from `cluster backup keys --print --to FILE`. Default: ask for the keys.",
+    help="With --restore-from: the file that `cluster backup keys --print --to FILE` wrote. Default: ask for the "
+    "keys.",
 )
 @click.option(
     "--replace-services",
     is_flag=True,
-    help="Allow the replacement of services that are in use on the machines. If there are any and there is no "
-    "terminal, this or --yes is required.",
+    help="Replace services that are already in use on the machines, without asking. Without a terminal, such "
+    "services are only replaced with this option or --yes.",
 )
 @click.option(
     "--verify/--no-verify", "verifying", default=True, help="Test every node afterwards. Default: --verify."
@@ -57,8 +58,8 @@ if TYPE_CHECKING:
 @click.option(
     "--remove-nodes",
     is_flag=True,
-    help="Do not ask before removing lab nodes that are no longer in the topology, or stopped ones that can only "
-    "be re-created.",
+    help="Do not ask before deleting lab nodes that are no longer in the topology, or before re-creating stopped "
+    "lab nodes that cannot be started again.",
 )
 @click.option(
     "-y",
@@ -93,12 +94,13 @@ def command(
     changes only what differs from the topology, and continues an interrupted run.
 
     Exit codes: 0 success, 1 a task failed, 2 invalid topology, 4 a node is
-    unreachable (the others are done), 5 verification failed, 6 services in use
+    unreachable (the other nodes were configured), 5 verification failed, 6 services in use
     would be replaced without consent, 75 another run is active, 130 interrupted.
 
-    With --restore-from, CLUSTER is a new directory. The topology, secrets, files of
-    nodes and databases are restored from a backup repository and the recovery sheet.
-    Existing data is not changed. If the command is interrupted, repeat it to continue.
+    With --restore-from, CLUSTER is a new directory. The topology, the secrets, the files of
+    nodes and the databases are restored from a backup repository, with the keys on the
+    recovery sheet. Existing data is not changed. If the command is interrupted, repeat it
+    to continue.
 
     \b
     cluster up shop                        apply everything

@@ -18,7 +18,9 @@ from cluster_cli.commands.options import (
 @click.command(short_help="Install updates, one node at a time.")
 @click.argument("packages", nargs=-1, metavar="[PACKAGE]...")
 @click.option("--all", "everything", is_flag=True, help="Install all updates. Default: only security updates.")
-@click.option("--release", type=LazyChoice(releases), help="Upgrade to this Debian release: trixie is Debian 13.")
+@click.option(
+    "--release", type=LazyChoice(releases), help="Upgrade to this Debian release, for example trixie (Debian 13)."
+)
 @node_option
 @click.option("--dry-run", "dry", is_flag=True, help="Only show the plan.")
 @cluster_option
@@ -33,16 +35,17 @@ def command(context: click.Context, /, **options: Any) -> None:
     nodes, and what clients will notice. You must type the cluster's name to start.
 
     One node changes at a time. The load balancers stop using it, its packages are
-    installed, its services are tested, and it serves clients again. In each group, the
-    nodes that take writes or hold a virtual IP are last; others take over first.
+    installed, its services are tested, and it serves clients again. In each service, the
+    nodes that take writes or hold a virtual IP are upgraded last, after another node has
+    taken over from them.
 
     The first failure ends the upgrade. The node gets its previous versions back if the
     package mirrors still have them. Repeat the command to continue, also after an
     interruption. Packages on hold (apt-mark hold) are not changed.
 
     With --release, the containers of a lab are created again, and get their data from the
-    other nodes. Machines are upgraded in place; or give each a new machine with `cluster
-    node replace`, in the same order.
+    other nodes. Existing machines are upgraded in place. Alternatively, replace them one by
+    one with `cluster node replace`, in the order that the plan shows.
 
     \b
     cluster upgrade --dry-run              show the plan for security updates

@@ -23,7 +23,11 @@ from cluster_cli.render.workspace import Workspace, command_line, short_path
 class Request:
     """What to upgrade.
 
-    packages: their names; everything: not only security updates; release: a new Debian release. nodes: only these.
+    Attributes:
+        packages: The names of the packages to upgrade; empty if none were named.
+        everything: Whether to install all updates, and not only security updates.
+        release: The Debian release to upgrade to; None for an upgrade of packages.
+        nodes: The nodes to upgrade; empty for all.
     """
 
     options: Options
@@ -34,7 +38,7 @@ class Request:
 
     @classmethod
     def of(cls, context: click.Context, given: Mapping[str, Any]) -> "Request":
-        """Return the request of a command line. Raises UsageError for a contradiction."""
+        """Return the request of a command line. Raises UsageError if its options exclude each other."""
         own = {key: given[key] for key in ("packages", "everything", "release", "nodes")}
         if sum(map(bool, (own["packages"], own["everything"], own["release"]))) > 1:
             raise click.UsageError("use only one of PACKAGE, --all and --release", context)
@@ -78,7 +82,11 @@ def upgrade(request: Request) -> int:
 
 
 def consequence(plan: UpgradePlan, *, deleting: bool) -> str:
-    """Return what the upgrade does, for the confirmation. deleting: whether containers are created again."""
+    """Return what the upgrade does, for the confirmation prompt.
+
+    Args:
+        deleting: Whether the containers of a lab are deleted and created again.
+    """
     lost = [data for each in plan.nodes for data in each.losses]
     what = "deletes and replaces" if deleting else "changes"
     return f"this {what} {count(len(plan.nodes), 'node')}{'; lost: ' if lost else ''}{', '.join(lost)}"

@@ -15,8 +15,8 @@ from cluster_cli.commands.options import cluster_argument, output_option
 def command(context: click.Context, cluster: Path, output: str) -> None:
     """Check the topology file without contacting any node.
 
-    All problems are shown at once, as file:line:column: path: problem (solution).
-    Exit code 2 if there are any.
+    All problems are shown at once, one per line, in the format
+    "FILE:LINE:COLUMN: FIELD: PROBLEM (SOLUTION)". Exit code 2 if there are any problems.
     """
     from cluster_cli.base.errors import Exit
     from cluster_cli.render.load import TopologyError

@@ -13,7 +13,12 @@ NOT_URGENT = 5  # a problem that is not urgent must last this many times as long
 
 @dataclass(frozen=True)
 class Alert:
-    """An alerting rule. expr: PromQL, each result of which fires; seconds: how long it must last before that."""
+    """An alerting rule.
+
+    Attributes:
+        expr: A PromQL expression. Each series in its result is one alert.
+        seconds: How long a series must be in the result before its alert fires.
+    """
 
     name: str
     expr: str
@@ -55,11 +60,12 @@ def rate_window(monitoring: Monitoring) -> str:
     return f"{NOT_URGENT * urgent_seconds(monitoring)}s"
 
 
-REACHED = "on (instance) max by (instance) (up) == 1"  # a node that is down has only one alert
+# Limits an alert to nodes that Prometheus can scrape, so that a node that is down causes only one alert.
+REACHED = "on (instance) max by (instance) (up) == 1"
 
 
 def absent(metric: str, label: str, names: Iterable[str]) -> str:
-    """Return PromQL for the label values for which a metric is missing, or is 1 nowhere."""
+    """Return PromQL with one result for each of the label values `names` that has no series with the value 1."""
     return " or ".join(
         f'label_replace(absent({metric}{{{label}="{name}"}} == 1), "{label}", "{name}", "", "")' for name in names
     )

@@ -10,14 +10,18 @@ from cluster_cli.topology.walks import backends
 
 
 def application_listeners(topology: Topology, managed: set[tuple[str, int]]) -> Iterator[Listener]:
-    """Yield the ports in the topology that no service of the cluster has. managed: (node, port) of services."""
+    """Yield the ports in the topology that belong to applications, and not to services of the cluster.
+
+    Args:
+        managed: The (node, port) pairs on which services of the cluster listen.
+    """
     yield from foreign_backends(topology, managed)
     yield from upstreams(topology, managed)
     yield from openings(topology)
 
 
 def foreign_backends(topology: Topology, managed: set[tuple[str, int]]) -> Iterator[Listener]:
-    """Yield the ports of backends that no service of the cluster serves. managed: (node, port) of services."""
+    """Yield the ports of backends, except for the (node, port) pairs in `managed`."""
     for path, _, backend in backends(topology):
         for node, port in backend.node_ports:
             if (node, port) not in managed:
@@ -26,7 +30,7 @@ def foreign_backends(topology: Topology, managed: set[tuple[str, int]]) -> Itera
 
 
 def upstreams(topology: Topology, managed: set[tuple[str, int]]) -> Iterator[Listener]:
-    """Yield the ports of applications behind web servers. managed: (node, port) of services."""
+    """Yield the ports of applications behind web servers, except for the (node, port) pairs in `managed`."""
     for name, web in topology.web.items():
         host, port = host_and_port(web.upstream or "")
         local = host in ("localhost", "::1") or host.startswith("127.")

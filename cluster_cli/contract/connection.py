@@ -26,7 +26,7 @@ class Access:
 
     @classmethod
     def of(cls, paths: ClusterPaths, admin_keys: tuple[str, ...] = ()) -> "Access":
-        """Return the paths of a cluster. admin_keys: public keys that can log in as the admin user."""
+        """Return the paths of a cluster, with the public keys that can log in as the admin user."""
         return cls(
             topology=str(paths.topology),
             secrets=str(paths.secrets),
@@ -41,7 +41,7 @@ NO_PATHS = Access("", "", "", "", "")  # for results that depend only on the top
 
 
 def ssh_of(topology: Topology, node: Node) -> Ssh:
-    """Return the SSH settings of a node: its own over those of the cluster."""
+    """Return the SSH settings of a node. Its own settings override those of the cluster."""
     own = node.ssh.model_dump(exclude_none=True)
     return topology.ssh.model_copy(update=own) if own else topology.ssh
 
@@ -59,13 +59,13 @@ def ssh_options(access: Access, ssh: Ssh, *, is_lab: bool) -> list[str]:
         "ServerAliveCountMax=3",
         "LogLevel=ERROR",  # otherwise the nodes' banner would be in every error message
     ]
-    if is_lab:  # traffic stays on this machine, and a post-quantum key exchange costs six times as much
+    if is_lab:  # traffic stays on this machine, so avoid the post-quantum key exchange, which is six times slower
         options.append("KexAlgorithms=^curve25519-sha256")
     return options + ([f"ProxyJump={ssh.jump}"] if ssh.jump else [])
 
 
 def ssh_destination(ssh: Ssh, address: str) -> tuple[str, int]:
-    """Return the host and the port to which SSH connects. address: the node's own, the default."""
+    """Return the host and port that SSH connects to. The host is the node's `address` unless `ssh` sets one."""
     if ssh.host is None:
         return address, ssh.port or SSH_PORT
     plain_ipv6 = ssh.host.count(":") > 1 and "]" not in ssh.host

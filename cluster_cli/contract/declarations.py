@@ -14,10 +14,15 @@ from cluster_cli.topology.sources import Sources
 class Listener:
     """A port of a node that a program listens on.
 
-    path: its place in the topology. description: the service, for messages. process: the name in ss(8); empty for
-    software that the cluster does not manage, which may not be running. address: None for all addresses of the
-    node. sources: networks that can use the port; none for loopback. limited: whether connections per source are
-    limited. destination: the only address of the node that they can use, if the program listens on more.
+    Attributes:
+        path: The field of the topology that sets the port.
+        description: The name of the service, for messages.
+        process: The name of the process, as ss(8) shows it. Empty for software that the cluster does not manage,
+            and which therefore may not be running.
+        sources: The networks that may connect to the port; empty if it is only used over loopback.
+        address: The address that the program listens on; None for all addresses of the node.
+        limited: Whether the firewall limits the connections from each source.
+        destination: If the program listens on several addresses, the only one that the sources may connect to.
     """
 
     path: FieldPath
@@ -39,7 +44,7 @@ class Listener:
     def collides(self, other: "Listener") -> bool:
         """Return whether two programs cannot listen at the same time, because they use the same port and address.
 
-        Another rule checks two load balancers on one node.
+        Two load balancers on the same node never collide here, because a separate rule reports them.
         """
         same_port = (self.node, self.port, self.protocol) == (other.node, other.port, other.protocol)
         if self.path[0] == other.path[0] == "load_balancers" and self.path[1] != other.path[1]:
@@ -53,10 +58,14 @@ class Listener:
 class Certificate:
     """A certificate of a service on a node, in certificate_files.folder(name).
 
-    names, addresses: in addition to those of the node. usage: whether it is for servers, clients or both. group:
-    group that can read the key, besides root. combined: whether the service needs combined.pem, with the chain and
-    the key. source: the cluster's authority, files of the operator, or ACME. files: those of the operator,
-    relative to the topology.
+    Attributes:
+        names: The DNS names in the certificate, in addition to those of the node.
+        addresses: The IP addresses in the certificate, in addition to those of the node.
+        usage: Whether the certificate identifies a server, a client, or both.
+        group: The Unix group that can read the key, besides root.
+        combined: Whether the service needs combined.pem, which has both the chain and the key.
+        source: Where the certificate comes from: the cluster's CA, files that the operator supplies, or ACME.
+        files: Only for the source "files": the paths of the certificate and the key, relative to the topology.
     """
 
     name: str
@@ -73,11 +82,15 @@ class Certificate:
 class SecretDeclaration:
     """A declaration of a secret, or of a family of secrets. The secrets file has the values.
 
-    name: may contain placeholders such as `<account>` (security/secrets/declared.py). what: its purpose, with the
-    same placeholders. make: returns a new value. needed: returns the names that a topology needs. stages: stages
-    that bring it to the nodes; each step of a rotation runs them. fixed: why it cannot be rotated. If it is empty,
-    the service must accept two values at a time (`valid=true` of the lookup). instead: what to do if a fixed value
-    leaked.
+    Attributes:
+        name: The name. For a family it has placeholders, such as `<account>` (security/secrets/declared.py).
+        what: The purpose of the secret. It can use the same placeholders as the name.
+        make: Returns a new value.
+        needed: Returns the names of the secrets that a topology needs.
+        stages: The stages that install the secret on the nodes. Each step of a rotation runs them.
+        fixed: Why the secret cannot be rotated; empty if it can. To allow rotation, the service must accept the
+            old and the new value at the same time. The secret lookup returns both with `valid=true`.
+        instead: What to do if a secret that cannot be rotated has leaked.
     """
 
     name: str
@@ -93,7 +106,10 @@ class SecretDeclaration:
 class Target:
     """Metrics that a node serves to Prometheus, on its management address, over TLS.
 
-    job: name of the job in Prometheus. process: the name in ss(8). what: description for messages.
+    Attributes:
+        job: The name of the job in Prometheus.
+        process: The name of the process, as ss(8) shows it.
+        what: A description of the port, for messages.
     """
 
     job: str
@@ -105,7 +121,11 @@ class Target:
 
 @dataclass(frozen=True)
 class RestartableUnit:
-    """A systemd unit that operators may restart. check: the command that checks its configuration."""
+    """A systemd unit that operators may restart.
+
+    Attributes:
+        check: The command that checks the unit's configuration.
+    """
 
     unit: str
     check: tuple[str, ...] = ()

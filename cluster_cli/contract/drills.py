@@ -1,15 +1,19 @@
-"""What `cluster drill` can break: nodes that do the same work."""
+"""The targets of `cluster drill`: services whose nodes can take over from each other."""
 
 from collections.abc import Sized
 from dataclasses import dataclass
 
 from cluster_cli.contract.members import Document, Members
 
-MAJORITY = 3  # with fewer voters, one failure ends the majority
+MAJORITY = 3  # the smallest number of voters that keeps a majority when one of them fails
 
 
 def too_few(voters: Sized, kind: str) -> str:
-    """Return why a failure ends the majority; empty if it does not. kind: of the voters, such as `nodes`."""
+    """Return a message if the voters would lose their majority with one failure; otherwise an empty string.
+
+    Args:
+        kind: What the message calls the voters, for example "nodes".
+    """
     return "" if len(voters) >= MAJORITY else f"fewer than three {kind} vote"
 
 
@@ -17,12 +21,17 @@ def too_few(voters: Sized, kind: str) -> str:
 class DrillTarget:
     """A service of which one node can fail.
 
-    name: PART/NAME, such as database/main. members: its groups of nodes; faults hit the nodes of the first one.
-    unit: the systemd unit of its server. port: of its server; 0 if it has none. needs_force: why it would not
-    survive the failure of a node; empty if it does. only_process: whether another target has the faults of whole
-    nodes. clients_wait: whether clients lose nothing while all nodes are away. data: the directory with its data;
-    empty if it writes none. configuration: its file, which a person could break; empty if there is none.
-    certificate: the name of the one that clients check; empty if there is none.
+    Attributes:
+        name: The name in the format "KIND/NAME", for example "database/main".
+        members: The service's groups of nodes. Faults are caused on the nodes of the first group.
+        unit: The systemd unit of the service's server.
+        port: The port of the server; 0 if it has none.
+        needs_force: Why the service would not survive the failure of a node; empty if it would.
+        only_process: Whether to omit the faults that affect a whole node, because another target covers them.
+        clients_wait: Whether clients lose nothing even while all nodes are down, because they wait.
+        data: The directory with the service's data; empty if it writes none.
+        configuration: The configuration file, which a drill can corrupt; empty if there is none.
+        certificate: The name of the certificate that clients verify; empty if there is none.
     """
 
     name: str
@@ -43,9 +52,9 @@ class DrillTarget:
 
     @property
     def tolerates(self) -> int:
-        """Return how many of them can fail at a time."""
+        """Return how many nodes can fail at the same time."""
         return len(self.nodes) if self.clients_wait else min(group.may_fail for group in self.members)
 
     def active(self, document: Document) -> str | None:
-        """Return the node that works for clients now, from the status document; None if all do."""
+        """Return the one node that serves clients now, from the status document; None if several do."""
         return self.members[0].active(document)

@@ -11,10 +11,13 @@ from cluster_cli.topology.problems import FieldPath, Problem, did_you_mean
 
 
 class ServiceFrontend(Frontend):
-    """A frontend for the clients of a service. `backend` is also its own name.
+    """A frontend for the clients of a service. The frontend has the same name as its backend, `backend`.
 
-    balancer: name of the load balancer. through: the field that names it. port_field: the field with the port.
-    servers: the backend.
+    Attributes:
+        balancer: The name of the load balancer that gets the frontend.
+        through: The field of the topology that names this load balancer.
+        port_field: The field of the topology that sets the port.
+        servers: The settings of the backend.
     """
 
     mode: Literal["http", "tcp"] = "tcp"
@@ -36,7 +39,8 @@ def with_service_frontends(topology: Topology, declared: Iterable[ServiceFronten
 def with_frontend(balancer: LoadBalancer, frontend: ServiceFrontend) -> LoadBalancer:
     """Return the load balancer with a frontend and its backend.
 
-    It listens only on a single virtual IP, because a node of the service may also be a load balancer.
+    If the load balancer has exactly one virtual IP, the frontend listens only on that address. A node of the
+    service may also be a load balancer, and then already uses the port on its own address.
     """
     vips, name = balancer.virtual_ips, frontend.backend
     here = frontend.model_copy(update={"address": vips[0].address if len(vips) == 1 else None})

@@ -9,8 +9,11 @@ from typing import Any
 class Host:
     """A node with its groups and variables.
 
-    address: address for connections. groups: its roles, in the order of the stages. addresses: by network. units:
-    the systemd units that must run.
+    Attributes:
+        address: The address to connect to.
+        groups: The node's roles, in the order of the stages.
+        addresses: The node's address in each network, by the name of the network.
+        units: The systemd units that must run on the node.
     """
 
     name: str

@@ -2,5 +2,6 @@
 
 DISK_FULL_PERCENT = 90
 MAX_OFFSET_SECONDS = 0.1
-LOGS_BEHIND_SECONDS = 30  # a shorter delay is normal, such as after a restart of the endpoint
-WARN_DAYS, WARN_SHARE = 14, 6  # days before a certificate expires, or the last sixth of a short lifetime
+LOGS_BEHIND_SECONDS = 30  # a shorter delay in shipping logs is normal, for example after the destination restarted
+# Warn 14 days before a certificate expires. If its lifetime is short, warn only in the last sixth of it.
+WARN_DAYS, WARN_SHARE = 14, 6

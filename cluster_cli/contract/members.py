@@ -19,7 +19,7 @@ def answers(document: Document, node: str) -> bool:
 
 
 def nothing_to_copy(_document: Document) -> int:
-    """Return 0: all copies are the same."""
+    """Return 0, the default of `Members.to_copy`: all nodes have the same data."""
     return 0
 
 
@@ -29,20 +29,26 @@ class Members:
 
     A service can have several such groups, for example the nodes with its data and those that vote.
 
-    kind, name: of the service, for messages, such as "cache" and "sessions".
-    needed: how many must work; 0 if clients do not need them, or if another group counts them.
-    works: whether a node works, from the status document. Default: it answers, and all its units run.
-    one_at_a_time: whether only one of up to 16 nodes may install security updates at a time; otherwise it is a
-    quarter, if the update window is short.
-    copies: whether each has all data. to_copy: how much is not yet the same on all of them, such as files.
-    state: path in the status document of the row with `primary`, the node that takes writes, and maybe `writable`.
-    `cluster switchover NAME` must be able to move them.
-    addresses: virtual IPs that one of the nodes holds. They leave a drained node.
-    balanced: whether load balancers send them requests, but none to a drained node.
-    noticed: by node, what clients notice while it is changed, besides the writes and virtual IPs that move.
-    lost: by node, the data that is only on its disk.
-    instead: next step if the topology would not be valid without {node}. Default: add another node.
-    leaves_first: whether a lab node must leave the service before its container is deleted.
+    Attributes:
+        kind: The kind of service, for messages, for example "cache".
+        name: The name of the service, for example "sessions".
+        needed: How many nodes must work; 0 if clients do not need them, or if another group counts them.
+        works: Returns whether a node works, from the status document. By default, a node works if it answers and
+            all its units run.
+        one_at_a_time: Whether nodes must install security updates one at a time, in a group of up to 16 nodes.
+            If false, a quarter of the nodes may update together when the update window is short.
+        copies: Whether each node has a full copy of the data.
+        to_copy: Returns how many items, such as files, have not yet reached all nodes.
+        state: Only for a service in which one node takes the writes: the keys that lead to its entry in the status
+            document. The entry has `primary`, which names that node, and optionally `writable`.
+            `cluster switchover NAME` must be able to move the writes.
+        addresses: The virtual IPs that the nodes share. A drained node gives them up.
+        balanced: Whether load balancers send requests to the nodes. A drained node gets none.
+        noticed: For each node, what clients notice while it is changed, apart from writes and virtual IPs moving.
+        lost: For each node, a description of the data that exists only on its disk.
+        instead: The hint to show if the topology would be invalid without a node, whose name replaces "{node}".
+            By default, the hint is to add another node.
+        leaves_first: Whether a lab node must leave the service before its container is deleted.
     """
 
     kind: str
@@ -81,7 +87,7 @@ class Members:
         return frozenset(node for node in self.nodes if self.works(document, node))
 
     def row(self, document: Document) -> Mapping[str, Any]:
-        """Return the state of a service whose writes one node takes; empty for others."""
+        """Return the service's entry in the status document, to which `state` leads; empty without `state`."""
         found: Mapping[str, Any] = document if self.state else {}
         for key in self.state:
             found = found[key]
@@ -96,7 +102,7 @@ class Members:
         return [address for address in self.addresses if node in document["virtual_ips"][address]["holders"]]
 
     def active(self, document: Document) -> str | None:
-        """Return the node that works for all clients now; None if several do."""
+        """Return the one node that serves all clients now; None if several nodes serve them."""
         holders = (node for address in self.addresses for node in document["virtual_ips"][address]["holders"])
         return self.primary(document) or next(holders, None)
 
@@ -110,5 +116,5 @@ def by_name(declared: Iterable[Members]) -> dict[str, tuple[Members, ...]]:
 
 
 def fixed_number(field_name: str) -> str:
-    """Return the next step if a field must keep its number of nodes, for `Members.instead`."""
+    """Return the hint for `Members.instead` if the number of nodes in a field must stay the same."""
     return f"replace it in `{field_name}` by another node, run `cluster up`, then repeat this command"

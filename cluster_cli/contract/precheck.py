@@ -1,4 +1,4 @@
-"""What a service asks the nodes before a run changes them."""
+"""Checks that a service makes on the nodes before a run changes them."""
 
 from collections.abc import Callable, Collection, Mapping, Sequence
 from dataclasses import dataclass
@@ -13,10 +13,12 @@ Accepted = Mapping[str, Collection[str]]  # the values of each secret that are v
 
 @dataclass(frozen=True)
 class Precheck:
-    """A question to all nodes, and the decision whether the run can begin.
+    """A program that runs on all nodes, and a function that decides from its output whether the run can begin.
 
-    program: a module of `cluster_node` that imports no other one. Its function `main` prints an answer as JSON.
-    arguments: returns its arguments for a node. check: raises ClusterError if the run would fail or lose data.
+    Attributes:
+        program: A module of `cluster_node` that imports no other one. Its function `main` prints JSON.
+        arguments: Returns the program's arguments for a node.
+        check: Gets the output of all nodes, and raises ClusterError if the run would fail or lose data.
     """
 
     program: str

@@ -15,15 +15,20 @@ from cluster_cli.topology.load_balancers import LoadBalancer
 from cluster_cli.topology.model import Topology
 
 SECONDS = 5  # timeout of a probe
-PERMANENT_REDIRECT = 308  # of both load balancers, from HTTP to TLS (RFC 9110 section 15.4.9)
+PERMANENT_REDIRECT = 308  # haproxy and nginx redirect from HTTP to TLS with this status (RFC 9110 section 15.4.9)
 NO_SERVER_ERROR = list(range(200, 500))
-MARGIN = 1.5  # rates are estimates
+MARGIN = 1.5  # a safety factor, because the rates that Prometheus computes are estimates
 Vars = dict[str, Any]
 
 
 @dataclass(frozen=True)
 class Probe:
-    """A probe of one address of a frontend. url: for TCP, address:port; module: its settings in the exporter."""
+    """A probe of one address of a frontend.
+
+    Attributes:
+        url: The URL to request, or "address:port" for a TCP frontend.
+        module: The settings of the probe, as a module of the blackbox exporter.
+    """
 
     balancer: str
     frontend: str
@@ -34,17 +39,17 @@ class Probe:
 
     @property
     def name(self) -> str:
-        """Return its name as a module of the exporter."""
+        """Return the name of the probe's module in the blackbox exporter."""
         return f"{self.balancer}-{self.frontend}-{self.address}"
 
     @property
     def over_tls(self) -> bool:
-        """Return whether it uses TLS."""
+        """Return whether the probe uses TLS."""
         return "tls_config" in self.module[self.module["prober"]]
 
     @property
     def labels(self) -> dict[str, str]:
-        """Return the labels of its metrics. The backend has the same label as in haproxy's metrics."""
+        """Return the labels of the probe's metrics. The backend is labelled `proxy`, as in haproxy's metrics."""
         labels = {"balancer": self.balancer, "frontend": self.frontend, "address": str(self.address)}
         return labels | ({"proxy": self.backend} if self.backend else {})
 
@@ -88,7 +93,7 @@ def can_be_probed(frontend: Frontend, backend: Backend | None) -> bool:
 def accepts_empty_connections(backend: Backend | None) -> bool:
     """Return whether the servers of a backend accept connections without data, as the load balancer's checks do.
 
-    Databases do not: each would be a failed login in the log (MariaDB's documentation, "log_warnings").
+    Databases do not: they log each such connection as a failed login (MariaDB's documentation, "log_warnings").
     """
     return backend is not None and backend.check.type in (None, "tcp") and backend.check.port is None
 
@@ -124,7 +129,10 @@ def health_request(topology: Topology, frontend: Frontend, backend: Backend | No
 
 
 def tls_settings(frontend: Frontend, address: IPAddress) -> Vars:
-    """Return the TLS settings: the cluster's authority. Of other certificates, only the expiry date is checked."""
+    """Return the TLS settings of a probe.
+
+    A certificate from the cluster's CA is verified. For any other certificate, only the expiry date is monitored.
+    """
     tls = frontend.tls
     if tls and (tls.certificate or tls.acme):
         return {"insecure_skip_verify": True}

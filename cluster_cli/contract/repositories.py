@@ -11,7 +11,10 @@ from cluster_cli.topology.repositories import Repository
 
 
 def repository_vars(access: Access, name: str, repository: Repository) -> dict[str, Any]:
-    """Return a package repository for role base. origin: its host, for APT's preferences."""
+    """Return the variables of a package repository for the role `base`.
+
+    `origin` is the repository's host name, which APT's preferences use to pin packages.
+    """
     return {
         "name": name,
         "uri": repository.uri,

@@ -19,5 +19,5 @@ def share_names(topology: Topology) -> bool:
 
 
 def backend_words(topology: Topology) -> str:
-    """Return how a summary names a backend: with its load balancer if the name alone is ambiguous."""
+    """Return how the summary of an alert names a backend: with its load balancer if the name is ambiguous."""
     return "backend <proxy> of <balancer>" if share_names(topology) else "backend <proxy>"

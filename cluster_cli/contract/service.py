@@ -36,7 +36,9 @@ Rule = Callable[[Topology], Iterable[Problem]]
 class Role:
     """An Ansible role on one node.
 
-    units: systemd units that must run. metrics: files with metrics in Prometheus's text format.
+    Attributes:
+        units: The systemd units that must run.
+        metrics: The paths of files in which the role provides metrics, in Prometheus's text format.
     """
 
     name: str
@@ -55,17 +57,27 @@ def nothing(*_: object) -> tuple[()]:
 class Service:
     """All declarations of a service. A service is a stage of `cluster up`, with a playbook of the same name.
 
-    Rules, listeners and members are also evaluated for topologies with unknown nodes.
+    `rules`, `listeners` and `members` are also called for invalid topologies, which may name unknown nodes.
 
-    name: of the stage and the playbook. title: shown by `cluster up`; the names of its plays begin with it. roles:
-    in the order in which they are applied. on_node: returns the roles of a node. on_node_last: returns roles that
-    depend on the other roles of the node. rules: on the topology; rules_on_all: on the declarations of all
-    services. members: its nodes, and what the absence of one means; all commands that change nodes read them.
-    frontends: for its clients, on load balancers that the topology names. log_files: (service, path) of logs that
-    a node has besides the journal. snapshots: of its data, which are backed up. drills: what `cluster drill` can
-    break. stop_if_removed: units to stop on a node that no longer has the service. precheck: of the nodes, before
-    a run changes them. may_fail: whether a run continues if this service fails. together: whether its nodes decide
-    together who starts, so that a run for one node can fail.
+    Attributes:
+        name: The name of the stage and of its playbook.
+        title: The title that `cluster up` shows. The names of the playbook's plays must begin with it.
+        roles: The names of the roles, in the order in which they are applied.
+        on_node: Returns the service's roles on a node.
+        on_node_last: Returns the roles that depend on the node's other roles, which it gets as an argument.
+        rules: The validation rules that need only the topology.
+        rules_on_all: The validation rules that need the declarations of all services.
+        members: Returns the service's groups of nodes, and what the loss of a node means for each. All commands
+            that change nodes use them.
+        frontends: Returns the frontends to add for the service's clients, on load balancers in the topology.
+        log_files: Returns the logs that a node has outside the journal, as (service, path) pairs.
+        snapshots: Returns the snapshots of the service's data that are backed up.
+        drills: Returns what `cluster drill` can break.
+        precheck: Checks the nodes before a run changes them.
+        stop_if_removed: The units to stop on a node that no longer has the service.
+        may_fail: Whether a run continues after this service's stage failed.
+        together: Whether the nodes decide jointly which of them starts first. If so, a run that is limited to one
+            node can fail.
     """
 
     name: str
@@ -100,7 +112,8 @@ Services = tuple[Service, ...]
 class Cluster:
     """A topology and all services. It gives a service access to the declarations of the others.
 
-    access: paths on the control machine; unknown while the rules are checked.
+    Attributes:
+        access: The paths on the control machine. They are empty while the topology is validated.
     """
 
     topology: Topology

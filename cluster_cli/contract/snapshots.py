@@ -10,19 +10,26 @@ from cluster_cli.topology.problems import FieldPath
 class Snapshots(FileSet):
     """Snapshots of a service. Any of its nodes can write one. A restore replaces the data on all of them.
 
-    name: of the backup, as in `cluster restore NAME`; no database has it. place: of the service in the topology;
-    its last part is the name. paths: files and directories with the data. units: they stop during a restore, in
-    this order. packages: what a test needs on a backup node. unused_units: units of these packages, which must not
-    start there. program: a module of `cluster_node` with these steps:
+    Attributes:
+        name: The name of the backup, as in `cluster restore NAME`. It must differ from the names of all databases.
+        place: The path of the service in the topology. Its last element is the name.
+        paths: The files and directories that hold the data.
+        units: The systemd units to stop during a restore, in this order.
+        packages: The packages that a backup node needs for the restore test.
+        unused_units: The units that these packages install, and that must not start on the backup node.
+        program: A module of `cluster_node` that implements the steps below.
 
-      count                  on a node: print how many entries the service has
-      write DIRECTORY        on a node: write a snapshot to it, which is empty, and what to compare after a restore
-      prove DIRECTORY        on a backup node: start a temporary server on this snapshot, and compare; print
-                             {"entries": number in the snapshot, "compared": number}
-      put DIRECTORY TARGET   on a node: create new `paths` below TARGET from this snapshot
+    The steps of the program:
 
-    A step that fails ends with a code other than 0, and the last line on stderr is the reason. `write` has no
-    rights except to read all files. `prove` runs as an account without rights.
+      count                  On a node of the service: print how many entries the service has.
+      write DIRECTORY        On a node of the service: write a snapshot to the empty DIRECTORY, together with the
+                             values that the restore test compares.
+      prove DIRECTORY        On a backup node: run the restore test. Start a temporary server from the snapshot,
+                             compare the values, and print {"entries": number in the snapshot, "compared": number}.
+      put DIRECTORY TARGET   On a node of the service: create new `paths` below TARGET from the snapshot.
+
+    A step that fails exits with a non-zero code, and its last line on stderr gives the reason. The only privilege
+    of `write` is to read all files. `prove` runs as an unprivileged account.
     """
 
     name: str
@@ -42,7 +49,7 @@ def with_snapshots(topology: Topology, declared: Iterable[Snapshots]) -> Topolog
 
 
 def known_nodes(topology: Topology, snapshots: Snapshots) -> Snapshots:
-    """Return the snapshots without unknown nodes, which are reported for the service itself."""
+    """Return the snapshots without nodes that are not in the topology. The service's own rules report those."""
     nodes = tuple(node for node in dict.fromkeys(snapshots.nodes) if node in topology.nodes)
     return snapshots.model_copy(update={"nodes": nodes})
 

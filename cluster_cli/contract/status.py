@@ -12,7 +12,12 @@ from cluster_cli.topology.model import Topology
 
 @dataclass(frozen=True)
 class Answers:
-    """The answers of all nodes. outcomes: by node, then by the name of the question. at: time of the questions."""
+    """The answers of all nodes to the questions, which are the shell commands of `Status.questions`.
+
+    Attributes:
+        outcomes: The outcome of each command, by node and then by the name of the question.
+        at: When the questions were asked.
+    """
 
     topology: Topology
     hosts: tuple[Host, ...]
@@ -29,7 +34,7 @@ class Answers:
 
 
 class StatusProblem(NamedTuple):
-    """A problem as a sentence, and the command that solves it or shows the cause. Default: test all nodes."""
+    """A problem as a sentence, and the command that solves it or shows its cause."""
 
     text: str
     command: str = "cluster verify"
@@ -49,9 +54,12 @@ def no_rows(_part: Any) -> tuple[()]:
 class Status:
     """A part of the status document.
 
-    part: its key in the document. questions: returns shell commands for a node by name, to run as root. describe:
-    returns the part. problems: yields each problem in the document, or only its sentence. rows: returns the part
-    as pairs of a name and a text, for people.
+    Attributes:
+        part: The key of this part in the document.
+        questions: Returns the shell commands to run as root on a node, each under a name.
+        describe: Builds this part of the document from the nodes' answers.
+        problems: Yields each problem that the document shows, as a StatusProblem or as a plain sentence.
+        rows: Returns this part as (label, text) rows for the table of `cluster status`.
     """
 
     part: str

@@ -4,8 +4,8 @@ from collections.abc import Iterable
 
 from cluster_cli.contract.service import Role
 
-# Units are sorted by their role, in this order, in settings on nodes and in `cluster status`. Keep it: exporters
-# restart if it changes.
+# Units are sorted by their role, in this order, both in settings on nodes and in `cluster status`. Do not change
+# the order: that would change the settings of the exporters, and restart them.
 ROLE_ORDER = (
     "ntp",
     "haproxy",

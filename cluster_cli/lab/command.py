@@ -11,7 +11,7 @@ Done = subprocess.CompletedProcess[str]
 def run_unchecked(argv: Sequence[str], *, timeout: float, stdin: str | None = None) -> Done:
     """Run a program and return the result, whatever its exit code.
 
-    timeout: in seconds. Raises ClusterError if the program is missing or does not end in time.
+    The timeout is in seconds. Raises ClusterError if the program is missing or does not end in time.
     """
     try:
         return subprocess.run(
@@ -22,7 +22,7 @@ def run_unchecked(argv: Sequence[str], *, timeout: float, stdin: str | None = No
             capture_output=True,
             timeout=timeout,
             check=False,
-            start_new_session=True,  # without Ctrl-C: an interrupted engine leaves incomplete objects
+            start_new_session=True,  # keep Ctrl-C from it: an interrupted engine leaves incomplete objects
         )
     except FileNotFoundError as missing:
         raise ClusterError(

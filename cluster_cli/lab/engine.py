@@ -23,7 +23,7 @@ NEEDS_ROOT = (
 SUBNETS = "{{range .IPAM.Config}}{{.Subnet}} {{end}}"  # template of docker's `network inspect`
 RUNNING = ("running", "paused")
 DEAD = "dead"  # running according to the engine, but without processes: it can only be removed
-ATTEMPTS = 5  # to inspect objects that other processes may remove
+ATTEMPTS = 5  # how often `inspect` is tried, because other processes may remove the objects meanwhile
 PATH = "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 NetworkAddresses = Sequence[
     tuple[str, IPv4Address]
@@ -34,7 +34,9 @@ NetworkAddresses = Sequence[
 class Container:
     """A container as the engine reports it.
 
-    state: from the engine (running, exited, paused, created), or DEAD. pid: its first process, 0 for none.
+    Attributes:
+        state: The state that the engine reports (running, exited, paused, created), or DEAD.
+        pid: The ID of the container's first process; 0 if it has none.
     """
 
     name: str
@@ -45,7 +47,7 @@ class Container:
 
     @property
     def running(self) -> bool:
-        """Whether its processes exist; also True for a paused container."""
+        """Whether the container's processes exist; also True for a paused container."""
         return self.state in RUNNING
 
 
@@ -72,7 +74,7 @@ class Engine:
 
     @property
     def name(self) -> str:
-        """podman or docker."""
+        """The name of the engine: podman or docker."""
         return self.dialect.name
 
     def argv(self, *args: str) -> list[str]:
@@ -93,7 +95,9 @@ class Engine:
     ) -> Done:
         """Run a program as root in a running container, and return the result.
 
-        pid: its first process, if known. Entering its namespaces takes a tenth of the time of the engine's exec.
+        Args:
+            pid: The container's first process, if known. The program then runs through nsenter, which takes a
+                tenth of the time of the engine's exec.
         """
         if pid and (self.sudo or os.geteuid() == 0) and host.program_path("nsenter"):
             inside = [*self.sudo, "nsenter", f"--target={pid}", "--all", "env", "--ignore-environment", PATH]
@@ -102,12 +106,12 @@ class Engine:
         return self.attempt("exec", *flags, container, *argv, stdin=stdin, timeout=timeout)
 
     def node_flags(self, *, unified: bool = False) -> list[str]:
-        """Return the options of `run` for a node on this host. unified: its systemd needs cgroup v2."""
+        """Return the options of `run` for a node on this host. Set `unified` if its systemd needs cgroup v2."""
         fuse = Path("/dev/fuse").exists()
         return node_flags(self.dialect, host.cgroup_layout(), host.ulimits(), fuse=fuse, unified=unified)
 
     def run_node(self, name: str, networks: NetworkAddresses, words: Sequence[str], hint: str) -> None:
-        """Create and start a container on these networks. words: the rest of the command line."""
+        """Create and start a container on these networks. `words` are the rest of the engine's command line."""
         (first, address), *others = networks
         if not others:
             flags = ("--network", first, "--ip", str(address), "--mac-address", hardware_address(address))
@@ -160,7 +164,8 @@ class Engine:
     def _inspect(self, listing: Sequence[str], inspect: Sequence[str]) -> str:
         """Return the output of `inspect` for all objects in a listing; "" if there are none.
 
-        If another process removes an object in between, the engine rejects the whole call. Then list them again.
+        If another process removes an object between the two calls, `inspect` fails as a whole. The objects are
+        then listed again.
         """
         for _ in range(ATTEMPTS):
             names = self.run(*listing).split()
@@ -262,6 +267,7 @@ def _has_ended(pid: int) -> bool:
 def hardware_address(address: IPv4Address) -> str:
     """Return the MAC address of a node's interface, derived from its IP address as docker does.
 
-    podman would choose a new one at each start, and neighbours would use the old one for up to a minute.
+    Otherwise podman would choose a new MAC address at each start, and neighbours would keep sending to the old one
+    for up to a minute.
     """
     return "02:42:" + address.packed.hex(":")

@@ -8,7 +8,7 @@ CAP_SYS_TIME, its clock.
 from collections.abc import Mapping
 from dataclasses import dataclass
 
-# For systemd, nft, sysctl, mounts, FUSE, chrony, VRRP raw sockets, databases.
+# The capabilities that systemd, nft, sysctl, mounts, FUSE, chrony, VRRP raw sockets and databases need.
 # Deliberately left out: SYS_TIME, SYS_MODULE, SYS_BOOT, SYS_RAWIO.
 CAPABILITIES = (
     *("AUDIT_WRITE", "CHOWN", "DAC_OVERRIDE", "DAC_READ_SEARCH", "FOWNER", "FSETID", "IPC_LOCK", "IPC_OWNER"),
@@ -34,8 +34,8 @@ class Dialect:
     install: str  # how to install it
     storage: str  # directory of its images and containers
     daemon: bool  # whether it needs a daemon
-    multiple_networks: bool  # whether `run` accepts several; otherwise they are connected before the start
-    runtimes: Mapping[str, tuple[str, ...]]  # OCI runtimes to try by cgroup layout; empty: the daemon's
+    multiple_networks: bool  # whether `run` accepts several networks; if not, they are connected before the start
+    runtimes: Mapping[str, tuple[str, ...]]  # OCI runtimes to try, by cgroup layout; empty if the daemon chooses
     node_flags: tuple[str, ...]
     cgroup_flags: Mapping[str, tuple[str, ...]]  # by cgroup layout
     unified_flags: tuple[str, ...]  # for a node whose systemd supports only cgroup v2, on a hybrid host
@@ -44,7 +44,7 @@ class Dialect:
 
 
 _TEMPORARY = ("--tmpfs=/run:mode=755", "--tmpfs=/tmp:exec,mode=1777")
-# systemd 258 and later needs cgroup v2 (its NEWS). A hybrid host has that hierarchy, too.
+# systemd 258 and later needs cgroup v2 (see its NEWS file). A hybrid host has that hierarchy, too.
 _UNIFIED = ("--cgroupns=host", "--volume=/sys/fs/cgroup/unified:/sys/fs/cgroup:rw")
 
 PODMAN = Dialect(
@@ -53,12 +53,12 @@ PODMAN = Dialect(
     storage="/var/lib/containers",
     daemon=False,
     multiple_networks=True,
-    # crun rejects a hybrid layout while a controller is in cgroup v2. A running lab can move the last one out of
-    # it, so crun would work until the next boot.
+    # On a hybrid host, runc comes first: crun fails there while any controller is in cgroup v2. A running lab can
+    # move the last controller out of v2, so crun could pass the test now, and fail after the next boot.
     runtimes={"v2": ("crun", "runc"), "v1": ("crun", "runc"), "hybrid": ("runc", "crun"), "none": ("runc",)},
     node_flags=("--systemd=always", "--security-opt=label=disable"),
     cgroup_flags={},
-    # podman's systemd mode mounts the v1 hierarchies. Without it, its other preparations are made here.
+    # podman's systemd mode mounts the v1 hierarchies, so it is turned off. These flags do the rest of its setup.
     unified_flags=("--systemd=false", *_TEMPORARY, "--env=container=podman", *_UNIFIED),
     full_listing=True,
     import_changes=("STOPSIGNAL SIGRTMIN+3",),
@@ -90,7 +90,8 @@ def node_flags(
 ) -> list[str]:
     """Return the options of `run` for a systemd node with this cgroup layout and these limits.
 
-    unified: its systemd supports only cgroup v2.
+    Args:
+        unified: Whether the node's systemd supports only cgroup v2.
     """
     return [
         "--cap-drop=ALL",

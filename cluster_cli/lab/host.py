@@ -30,7 +30,7 @@ def boot_id() -> str:
 
 
 def cgroup_layout(mounts: str | None = None) -> str:
-    """Return the cgroup layout: v1, hybrid, v2 or none. mounts: the content of /proc/self/mounts."""
+    """Return the cgroup layout (v1, hybrid, v2 or none) from `mounts`, by default from /proc/self/mounts."""
     rows = [line.split() for line in (_read("/proc/self/mounts") if mounts is None else mounts).splitlines()]
     kinds = {row[2]: row[1] for row in rows if len(row) > 2 and row[2] in ("cgroup", "cgroup2")}
     if "cgroup" not in kinds:

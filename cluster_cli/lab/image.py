@@ -58,7 +58,7 @@ def ensure_image(engine: Engine, wanted: Recipe, notify: Notify) -> str:
     """
     if engine.has_image(wanted.reference):
         return wanted.reference
-    with FileLock(host.cache_dir() / f"image-{engine.name}.lock"):  # only one of several labs builds it
+    with FileLock(host.cache_dir() / f"image-{engine.name}.lock"):  # concurrent labs build the image only once
         if not engine.has_image(wanted.reference):
             _check_disk(engine)
             notify(f"building the node image from {wanted.source} (once, about a minute)")
@@ -154,7 +154,7 @@ def progress_line(line: str) -> str:
 
 
 def build_failed(code: int, output: str) -> ClusterError:
-    """Return the error for a failed builder. code: its exit code; output: its whole output."""
+    """Return the error for a failed builder, from its exit code and its whole output."""
     error_lines = [line for line in output.splitlines() if line.startswith(("E:", "W:", "Error", "Err:"))]
     timeout = f"not finished after {BUILD_SECONDS} s" if code == 124 else ""
     remedy = next((remedy for text, remedy in REMEDIES if text in output), "run the same command again")

@@ -18,7 +18,7 @@ __all__ = ["Lab", "LabNode", "NodeState", "Notify"]
 Notify = Callable[[str, str], None]
 PARALLEL_NODES = 8
 CREATING = (Step.CREATE, Step.RECREATE)
-# $1: an address, or nothing for all links. Prints the numbers of the corresponding interfaces on the host.
+# $1: one of the node's addresses, or empty for all its links. Prints the indexes of the links' peers on the host.
 LINKS = r"""[ -z "$1" ] || set -- $(ip -4 -o address show to "$1" | awk '{print $2}')
 for link in ${1:-eth0 eth1 eth2 eth3}; do
   if [ -e "/sys/class/net/$link/iflink" ]; then cat "/sys/class/net/$link/iflink"; fi
@@ -27,7 +27,13 @@ done"""
 
 @dataclass(frozen=True)
 class NodeState:
-    """A running node. host_keys: lines such as 'ssh-ed25519 AAAA...'. created, started: by this `up`."""
+    """A running node.
+
+    Attributes:
+        host_keys: The node's SSH host keys, as lines such as "ssh-ed25519 AAAA...".
+        created: Whether this call of `Lab.up` created the node.
+        started: Whether this call of `Lab.up` started the node.
+    """
 
     name: str
     address: IPv4Address
@@ -37,7 +43,11 @@ class NodeState:
 
 
 class Lab:
-    """The containers and networks of a cluster on this machine. subnets: by purpose of the network."""
+    """The containers and networks of a cluster on this machine.
+
+    Args:
+        subnets: The subnet of each network, by its purpose: cluster, management, service or storage.
+    """
 
     def __init__(
         self,
@@ -67,9 +77,13 @@ class Lab:
     ) -> dict[str, NodeState]:
         """Create and start the nodes, and give admin_user access with authorized_key and sudo.
 
-        Existing nodes are kept. notify(node, text) is called from several threads; node is "" for messages about
-        the whole lab. Raises one ClusterError for all nodes that failed, and NodesWithDataError if stopped nodes
-        can only be re-created, unless may_delete is set.
+        Existing nodes are kept. Raises one ClusterError for all nodes that failed.
+
+        Args:
+            notify: Called with a node and a progress message, from several threads. The node is "" for messages
+                about the whole lab.
+            may_delete: Whether stopped nodes that cannot be started again may be re-created, losing their data.
+                If not, they cause NodesWithDataError.
         """
         plan.refuse_addresses(nodes, self.subnets)
         present = self._present()
@@ -198,7 +212,8 @@ class Lab:
     def link(self, node: str, up: bool, purpose: str = "") -> None:
         """Enable or disable the node's network links on the host. The node keeps its addresses.
 
-        purpose: only the link to this network (cluster, management, service, storage).
+        Args:
+            purpose: The network whose link changes (cluster, management, service or storage); empty for all.
         """
         address = self._present()[node].labels.get(plan.address_label(purpose), "") if purpose else ""
         peers = self.exec(node, ["sh", "-c", LINKS, "links", address])
@@ -216,7 +231,7 @@ class Lab:
             command.run([*(sudo_prefix() or ()), "ip", "link", "set", name, "up" if up else "down"], timeout=10)
 
     def _fix_hardware_addresses(self) -> None:
-        """Keep this machine's hardware address in each network, also if nodes stop."""
+        """Pin this machine's MAC address in each network, so that it does not change when nodes stop."""
         for subnet in self.subnets.values():
             network.fix_hardware_address(subnet)
 
@@ -237,7 +252,7 @@ class Lab:
     ) -> tuple[dict[str, str], dict[str, Container]]:
         """Return the engine's names of the networks, and the remaining containers.
 
-        Containers are removed if their networks no longer match, which needs consent.
+        If the existing networks differ from the topology, the containers are removed, which needs `may_delete`.
         """
         existing = network.find_networks(self.engine, self.name)
         existing_subnets = {purpose: bridge.subnets for purpose, bridge in existing.items()}
@@ -273,8 +288,8 @@ class Lab:
     ) -> Step:
         """Execute the step for a node. Return the step that was done.
 
-        An empty node that does not start is re-created. For others, that is a ClusterError: their data may be the
-        only copy.
+        A node that does not start is re-created only if it has never run (`is_empty`). Otherwise ClusterError is
+        raised, because the node may have the only copy of some data.
         """
         container = self._container(node.name)
         if step is not Step.KEEP:

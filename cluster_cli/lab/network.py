@@ -33,7 +33,7 @@ def find_networks(engine: Engine, lab: str) -> dict[str, Bridge]:
 
 
 def purpose_of(lab: str, bridge: str) -> str:
-    """Return the purpose of a network: cluster-LAB-XXXX is the main one, cluster-LAB-service-XXXX for clients."""
+    """Return a network's purpose from its name: "cluster-LAB-PURPOSE-XXXX", or "cluster-LAB-XXXX" for CLUSTER."""
     return bridge.removeprefix(f"cluster-{lab}-").rpartition("-")[0] or CLUSTER
 
 
@@ -62,10 +62,10 @@ def _create(engine: Engine, lab: str, purpose: str, subnet: IPv4Network) -> Brid
 
 
 def fix_hardware_address(subnet: IPv4Network) -> None:
-    """Fix the hardware address of the lab's bridge to its current value.
+    """Pin the MAC address of the lab's bridge to its current value.
 
-    By default, a bridge takes the lowest address of its ports. When a node stopped, this machine's address could
-    change, and the other nodes would send to the old one for some seconds.
+    By default, a bridge takes the lowest MAC address of its ports. So when a node stops, this machine's address
+    could change, and the other nodes would keep sending to the old one for several seconds.
     """
     rows = json.loads(command.run(["ip", "-json", "-4", "route", "show", str(subnet)], timeout=10) or "[]")
     for bridge in {row["dev"] for row in rows if "dev" in row}:
@@ -85,7 +85,11 @@ def remove_networks(engine: Engine, lab: str) -> list[str]:
 
 
 def refuse_overlap(subnet: IPv4Network, taken: Mapping[str, IPv4Network]) -> None:
-    """Raise ClusterError if the subnet overlaps with a used one. taken: subnets by user."""
+    """Raise ClusterError if the subnet overlaps with one that is in use.
+
+    Args:
+        taken: The subnets in use, each under a description of the route or network that uses it.
+    """
     for user, other in taken.items():
         if subnet.overlaps(other):
             raise ClusterError(

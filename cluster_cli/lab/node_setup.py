@@ -19,9 +19,11 @@ from cluster_cli.nodes.lock.program import taken
 BOOT_SECONDS = 90
 SSH_SECONDS = 20
 
-# $1: node name, $2: its address. At every start, the engine mounts its own hosts and hostname over the node's
-# files. A mounted file cannot be replaced by renaming, which is how roles write configuration files. A database
-# server that waits for its group blocks the boot. `up` recovers the group, and needs the node for that.
+# Waits for the boot. $1: the node's name, $2: its address, $3: the time limit in seconds.
+# A database server that waits for its group blocks the boot. The script does not wait for such a server, because
+# `up` needs the node in order to recover the group.
+# At every start, the engine mounts its own /etc/hosts and /etc/hostname over the node's files. The script unmounts
+# them, because roles write files by renaming, and a mounted file cannot be replaced that way.
 BOOT = r"""set -eu
 end=$(($(date +%s) + $3))
 only_a_database_starts() {
@@ -44,8 +46,9 @@ done
 [ -s /etc/hosts ] || printf '127.0.0.1 localhost\n::1 localhost ip6-localhost\n%s %s\n' "$2" "$1" > /etc/hosts
 """
 
-# $4: user, $5: public key. A key file that contains the key is not changed, because a role may manage it. While a
-# run of another account is active on the node, its key is not replaced: the run would lose access.
+# Gives a user access. $4: the user, $5: the public key. An authorized_keys file that contains the key is not
+# changed, because a role may manage it. Nor is the file replaced while a run from another account holds the node's
+# lock, because that run would lose access.
 ACCESS = r"""id "$4" >/dev/null 2>&1 || useradd --create-home --shell /bin/bash --password '*' "$4"
 rule="$4 ALL=(ALL) NOPASSWD: ALL"
 if [ "$(cat /etc/sudoers.d/90-cluster-admin 2>/dev/null)" != "$rule" ]; then
@@ -90,12 +93,14 @@ class NodeReport:
 def prepare_node(
     engine: Engine, container: str, node: str, address: IPv4Address, access: tuple[str, str], pid: int = 0
 ) -> NodeReport:
-    """Wait until the node has booted, give access (user, public key), and return its answer.
-
-    pid: the container's first process, if known.
+    """Wait until the node has booted, give a user access, and return the node's report.
 
     Raises ClusterError if systemd does not start within 90 s, if the node has no host key, or if a run of another
     account is active on it (exit 75).
+
+    Args:
+        access: The name of the user, and the public key to authorize.
+        pid: The container's first process, if known.
     """
     report = parse(_script(engine, container, BOOT + ACCESS + REPORT, node, str(address), *access, pid=pid))
     if not report.host_keys:

@@ -21,9 +21,13 @@ NEVER_STARTED = "created"  # state of a container without any data
 
 @dataclass(frozen=True)
 class LabNode:
-    """A node that the lab should have. address: on the main network; others: on other networks, by purpose.
+    """A node that the lab should have.
 
-    suite: its Debian suite. mariadb: whether its image has MariaDB.
+    Attributes:
+        address: The node's address on the main network.
+        others: Its addresses on the other networks, by the purpose of the network.
+        suite: Its Debian suite.
+        mariadb: Whether its image includes MariaDB.
     """
 
     name: str
@@ -64,7 +68,7 @@ def address_label(purpose: str) -> str:
 
 
 class NodesWithDataError(ClusterError):
-    """`up` would have to delete existing nodes. Their data needs consent."""
+    """`up` would have to delete existing nodes with their data, and the user has not agreed to that."""
 
     def __init__(self, nodes: Collection[str], why: str, alternative: str) -> None:
         super().__init__(
@@ -82,10 +86,14 @@ def require_consent(present: Mapping[str, Container], why: str, alternative: str
 
 
 def step_for(container: Container | None, networks: Iterable[str]) -> Step:
-    """Return the step for a node. container: its current container, if any.
+    """Return the step for a node.
 
-    networks: the engine's names of the networks that it should have. A running node is never replaced. A stopped
-    one starts with the image that it has. Only if it lacks a network, or is dead, it must be replaced.
+    A running node is never replaced. A stopped node starts with the image that it has. It is re-created only if it
+    lacks a network or is dead.
+
+    Args:
+        container: The node's current container; None if it has none.
+        networks: The engine's names of the networks that the node should have.
     """
     if container is None:
         return Step.CREATE
@@ -96,14 +104,14 @@ def step_for(container: Container | None, networks: Iterable[str]) -> Step:
 
 
 def refuse_addresses(nodes: Sequence[LabNode], subnets: Mapping[str, IPv4Network]) -> None:
-    """Raise ClusterError if a network cannot have an address of the nodes. subnets: by purpose."""
+    """Raise ClusterError if an address of a node is not usable in the subnet of its network."""
     for node in nodes:
         for purpose, address in node.addresses.items():
             refuse_address(node.name, address, subnets[purpose])
 
 
 def refuse_address(node: str, address: IPv4Address, subnet: IPv4Network) -> None:
-    """Raise ClusterError if the network cannot have this address for a node."""
+    """Raise ClusterError if the address is outside the subnet, or is reserved in it."""
     gateway = next(subnet.hosts())
     if address in subnet and address not in (gateway, subnet.network_address, subnet.broadcast_address):
         return
@@ -169,7 +177,7 @@ def from_other_topology(present: Iterable[Container], topology: str) -> list[Con
 
 
 def is_moved(container: Container, topology: str) -> bool:
-    """Return whether the topology file of a container was another one, which no longer exists."""
+    """Return whether a container was created from another topology file, which no longer exists."""
     path = container.labels.get(TOPOLOGY, "")
     try:
         Path(path).stat()

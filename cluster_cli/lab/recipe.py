@@ -6,8 +6,8 @@ from dataclasses import dataclass, field
 
 SUITE = "bookworm"
 UNIFIED = ("sid",)  # suites whose systemd supports only cgroup v2
-# MySQL's clone plugin renames directories of its data, which overlayfs does not allow for directories of the
-# image.
+# The directories that need a volume, by suite. MySQL's clone plugin renames its data directories, and overlayfs
+# does not allow renaming a directory that comes from the image.
 VOLUMES = {"sid": ("/var/lib/mysql",)}
 MARIADB_SUITES = ("trixie",)  # suites for which the image with MariaDB is tested
 WITHOUT_DATES = {"Acquire::Check-Valid-Until": "false"}  # a mirror may be older than a rolling suite allows
@@ -38,10 +38,10 @@ COMMON = (
     "rsyslog",
     "rsyslog-relp",
 )
-# Web servers and load balancers, disabled until a role configures them. Their installation takes a quarter of the
-# first run, because all nodes share the processors of one machine.
+# Web servers and load balancers, disabled until a role configures them. Installing them on each node would take a
+# quarter of the first run, because all nodes share the processors of one machine.
 SERVERS = ("haproxy", "keepalived", "nginx-light", "socat")
-# Only in the image of labs with Galera groups, because it doubles the size.
+# These packages double the size of the image, so they are only included for labs with Galera databases.
 MARIADB = ("galera-4", "mariadb-backup", "mariadb-client", "mariadb-server", "python3-pymysql")
 
 DPKG_OPTIONS = (
@@ -53,15 +53,20 @@ DPKG_OPTIONS = (
 )
 
 # Both builders run this in the image, as root, after the packages are installed. The reasons:
-# - Host keys differ per node, so each node creates one at its first boot. Only ed25519: RSA takes a second each.
-# - An empty machine-id is set to the container's uuid and does not trigger "first boot", which enables all
-#   presets.
-# - The engine mounts /proc/sys read-only, because vm.* and kernel.* belong to the host. net.* belongs to the node.
-# - The engine sets hosts and hostname; the builder left its own.
-# - Roles enable updates and services. The service of unattended-upgrades would only delay a shutdown.
-# - Every reload of systemd runs all generators, and packages reload it. A container has no disk or TPM to detect.
+# - Host keys differ per node, so each node creates one at its first boot. It creates only an ed25519 key, because
+#   an RSA key takes a second.
+# - An empty machine-id is set to the container's uuid. Unlike a missing one, it does not trigger systemd's "first
+#   boot", which enables all presets.
+# - The engine mounts /proc/sys read-only, because vm.* and kernel.* belong to the host. net.* belongs to the node,
+#   so a unit makes it writable.
+# - /etc/hosts and /etc/hostname are emptied, because they have the values of the builder.
+# - Updates and services are disabled until roles enable them. The service of unattended-upgrades would only delay
+#   a shutdown.
+# - Most systemd generators are masked: a container has no disk or TPM to detect, and they run at every reload of
+#   systemd, which package installations trigger.
 # - apt's cache is generated here once, not on every node.
-# - wait-online can delay the boot by two minutes. Each path unit uses one of the host's 128 inotify instances.
+# - wait-online is masked because it can delay the boot by two minutes, and path units are masked because each
+#   uses one of the host's 128 inotify instances.
 # - Debian's packages of Java cannot be installed without the directory of manual pages.
 FINISH = r"""set -eu
 mkdir -p /usr/share/man/man1
@@ -143,7 +148,7 @@ CMD ["/sbin/init"]
 
 @dataclass(frozen=True)
 class Recipe:
-    """Everything that determines an image. base: an existing image to build on, or "" for packages."""
+    """Everything that determines an image. `base` is an existing image to build on, or "" to use mmdebstrap."""
 
     base: str = ""
     suite: str = SUITE

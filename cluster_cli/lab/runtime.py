@@ -14,8 +14,10 @@ from cluster_cli.lab.engine_differences import Dialect, node_flags
 def working_runtime(dialect: Dialect, prefix: Sequence[str]) -> str:
     """Return the first OCI runtime that runs a container with a node's options; "" if a daemon chooses it.
 
-    prefix: the command line of the engine, with sudo if needed. The result is cached until the next boot. Raises
-    ClusterError with the error of each runtime if none works.
+    The result is cached until the next boot. If no runtime works, raises ClusterError with the error of each.
+
+    Args:
+        prefix: The command that calls the engine, with sudo if it is needed.
     """
     names = dialect.runtimes.get(host.cgroup_layout(), ())
     if not names:

@@ -66,9 +66,9 @@ def suite_of(topology: Topology, node: str) -> str:
 
 
 def suites_with_mariadb(topology: Topology) -> set[str]:
-    """Return the suites whose image has MariaDB: those on which all databases are Galera groups.
+    """Return the suites whose image includes MariaDB: those whose nodes run only Galera databases.
 
-    All nodes of a suite share one image. MySQL conflicts with MariaDB.
+    All nodes of a suite share one image, and MySQL cannot be installed on an image that has MariaDB.
     """
     uses: dict[str, set[str]] = {}
     for database in topology.databases.values():
@@ -97,9 +97,12 @@ def is_down(workspace: Workspace) -> bool:
 
 
 def build_images(workspace: Workspace, nodes: Sequence[str], release: str | None) -> None:
-    """Build the images that nodes need which get a new container one after the other.
+    """Build the images for nodes that will get a new container, one node after the other.
 
-    So their services do not wait for it. release: the new one of these nodes; None if it does not change.
+    Building them in advance keeps a node's services from being down during a build.
+
+    Args:
+        release: The new Debian release of these nodes; None if it does not change.
     """
     lab, topology = lab_of(workspace), workspace.topology
     wanted = {}
@@ -116,7 +119,7 @@ def build_images(workspace: Workspace, nodes: Sequence[str], release: str | None
 
 
 def start_nodes(workspace: Workspace, notify: Notify, *, may_delete: bool = False) -> None:
-    """Create missing nodes, start stopped ones, and store their host keys. may_delete: as for Lab.up."""
+    """Create missing nodes, start stopped ones, and store their host keys. For `may_delete`, see `Lab.up`."""
     lab = lab_of(workspace)
     public = ensure_operator_key(workspace)
     nodes = lab_nodes(workspace.topology)

@@ -30,8 +30,11 @@ def collect(
 ) -> dict[str, Outcome]:
     """Run commands as root on a node, in parallel. Return the outcomes by name. Equal commands are run once.
 
-    If the node is unreachable, every command has exit code 255 and the error of SSH. timeout: seconds for the
-    whole round trip; connect_seconds: for the connection alone.
+    If the node is unreachable, every command has exit code 255 and the error message of SSH.
+
+    Args:
+        timeout: The time limit for the whole round trip, in seconds.
+        connect_seconds: The time limit for opening the connection.
     """
     if not commands:
         return {}
@@ -52,9 +55,11 @@ def collect(
 
 
 def script(commands: Mapping[str, Command], seconds: int) -> str:
-    """Return the program that runs these commands, for the node's Python. seconds: limit of each command.
+    """Return a Python program that runs these commands on a node.
 
-    It must end before the round trip. Otherwise, commands of repeated questions pile up on a busy node.
+    Args:
+        seconds: The time limit of each command. It must be shorter than the timeout of the round trip. Otherwise,
+            commands that the caller gave up on would pile up on a busy node.
     """
     request = {
         "commands": {name: each for name, each in commands.items() if isinstance(each, str)},

@@ -2,8 +2,8 @@
 
 The request is {"commands": {name: text}, "programs": {name: [source, argument, ...]}, "seconds": limit of each}.
 Starting a process takes longer than most commands. So one shell runs all commands, in parallel, and this process
-runs the Python programs, one after the other. Each can import its own part of `cluster_node`, from the directory
-where a role installed it.
+runs the Python programs, one after the other. Each program can import its own copy of `cluster_node`, from the
+directory where a role installed it.
 """
 
 import io
@@ -66,13 +66,14 @@ class Shell:
 
 def main(request: dict[str, Any]) -> None:
     """Print the outcomes by name: exit code, output and errors."""
-    sys.dont_write_bytecode = True  # new files would look like changes by hand
+    sys.dont_write_bytecode = True  # `cluster up` would take bytecode files for manual changes
     left, seconds = dict(request["commands"]), request["seconds"]
     shell = Shell(left) if left else None
     found = {name: call(words, seconds) for name, words in request["programs"].items()}
     while shell:
         found.update(shell.outcomes(seconds))
-        left = {name: text for name, text in left.items() if name not in found}  # they waited for a late one
+        # Commands that were queued behind one that timed out have not started yet.
+        left = {name: text for name, text in left.items() if name not in found}
         shell = Shell(left) if left else None
     json.dump(found, sys.stdout)
 
@@ -102,13 +103,13 @@ def call(words: list[str], seconds: int) -> Row:
 
 
 def forget_package() -> None:
-    """Forget the modules of `cluster_node`. The next program may have other ones."""
+    """Unload the modules of `cluster_node`, because the next program may import a different copy of them."""
     for name in [name for name in sys.modules if name.split(".")[0] == "cluster_node"]:
         del sys.modules[name]
 
 
 class Stopped(BaseException):
-    """Raised in a program whose time is over."""
+    """Raised in a program that exceeds its time limit."""
 
 
 def stop(_signal: int, _frame: object) -> None:
@@ -117,12 +118,12 @@ def stop(_signal: int, _frame: object) -> None:
 
 
 def late(seconds: int) -> Row:
-    """Return the outcome of a command that was stopped."""
+    """Return the outcome of a command that exceeded its time limit."""
     return LATE, "", f"no answer within {seconds} s"
 
 
 def path_of(file: int) -> str:
-    """Return the path by which other processes open a file of this one."""
+    """Return the path by which other processes can open a file descriptor of this process."""
     return f"/proc/{os.getpid()}/fd/{file}"
 
 

@@ -26,8 +26,12 @@ LEAVE_NOTE = f"logger -t {NOTES} -p authpriv.notice -- {{note}} || true"
 class Contact:
     """The result of contacting a node.
 
-    why: the error of SSH. pinned: the fingerprint that is stored after the contact. offered: the fingerprint of a
-    changed key. first: whether the key was stored by this contact. out: the output of the node.
+    Attributes:
+        why: The error message of SSH.
+        pinned: The fingerprint of the host key that is stored after this contact.
+        offered: The fingerprint of the key that the node presented, if it differs from the stored key.
+        first: Whether this contact stored the node's key for the first time.
+        out: The standard output of the node.
     """
 
     node: str
@@ -40,10 +44,12 @@ class Contact:
 
 
 def pin_given_keys(workspace: Workspace, keys: Mapping[str, tuple[str, ...]]) -> bool:
-    """Store host keys that were learnt on a trusted channel in known_hosts. Return whether that changed the file.
+    """Add host keys from a trusted source to known_hosts. Return whether that changed the file.
 
-    keys: node name to lines such as "ssh-ed25519 AAAA...". They replace older keys of these nodes. Keys of other
-    nodes and certificate authorities are kept.
+    Keys of other nodes and of certificate authorities are kept.
+
+    Args:
+        keys: For each node, lines such as "ssh-ed25519 AAAA...". They replace the node's older keys.
     """
     path = workspace.paths.known_hosts
     old = path.read_text().splitlines() if path.exists() else []
@@ -89,7 +95,9 @@ def label(host: Host) -> str:
 def contact_all(workspace: Workspace, note: str, program: str) -> dict[str, Contact]:
     """Contact all nodes in parallel, and open their sessions. The host key of a new node is stored.
 
-    note: a record for the nodes' journals. program: Python code to run on the nodes in the same round trip.
+    Args:
+        note: A record to write to the systemd journal of each node.
+        program: Python code to run on the nodes in the same round trip.
     """
     given = {
         host.name: (key,)

@@ -14,9 +14,12 @@ SECONDS, CONNECT_SECONDS = 20, 5
 def query(
     workspace: Workspace, program: str, paths: Sequence[str], *, wanted: str, seconds: int = 5
 ) -> dict[str, Outcome]:
-    """Return the answer of each monitoring node. wanted: what is missing if none answers, for the error.
+    """Send API requests to a program on each monitoring node, and return the answers by node.
 
     Raises ClusterError if monitoring is not configured (exit 2), or if no monitoring node answers (exit 4).
+
+    Args:
+        wanted: What is requested. It completes the error message "no monitoring node returned ...".
     """
     hosts = workspace.inventory.group(program)
     if not hosts:
@@ -42,7 +45,7 @@ def query(
 
 
 def reasons_by_node(answers: Mapping[str, Outcome]) -> dict[str, dict[str, str]]:
-    """Return for JSON documents why each node did not answer; empty if it did."""
+    """Return why each node did not answer, in the form used in JSON documents. The reason is empty if it did."""
     return {node: {"why": reason(answer)} for node, answer in answers.items()}
 
 

@@ -1,7 +1,7 @@
 """Run Python programs as root on nodes.
 
-First contact opens a session on each node: a Python process that runs all later programs, because a new process
-takes longer than most of them. Without a session, a program runs in a new process.
+First contact opens a session on each node: a Python process that runs all later programs, because starting a
+process takes longer than most of the programs. Without a session, a program runs in a new process.
 """
 
 import json
@@ -22,7 +22,11 @@ END_SECONDS = 2
 
 
 class Session:
-    """A connection with a Python process on a node. before: what the node printed before the process answered."""
+    """An SSH connection to a Python process on a node.
+
+    Attributes:
+        before: Output that is not the answer of a program, such as that of the command that started the process.
+    """
 
     def __init__(self, host: Host, command: str, options: Iterable[str] = ()) -> None:
         self.node, self.before, self.late, self.free = host.name, "", False, Lock()
@@ -66,7 +70,7 @@ class Session:
             self.process.stdin.close()  # type: ignore[union-attr]
 
     def end(self) -> ssh.Answer:
-        """Close the connection. Return the exit code and the output without those of programs."""
+        """Close the connection. Return the exit code of SSH, and all output except the answers of programs."""
         self.hang_up()
         limit = Timer(END_SECONDS, self.process.kill)
         limit.start()
@@ -78,11 +82,11 @@ class Session:
             return ssh.Answer(self.node, code, self.before, self.errors.read())
 
 
-_open: dict[tuple[str, str], Session] = {}  # by control directory and node, as the shared connections of SSH
+_open: dict[tuple[str, str], Session] = {}  # by control directory and node, like the shared connections of SSH
 
 
 def importing(module: ModuleType, program: str) -> str:
-    """Return a program that can import this module on a node."""
+    """Return the program with the source of a module prepended, so that it can import the module on a node."""
     text = Path(str(module.__file__)).read_text()
     return f"""import sys, types
 if {module.__name__!r} not in sys.modules:
@@ -97,10 +101,13 @@ def key_of(host: Host) -> tuple[str, str]:
 
 
 def begin(host: Host, command: str, program: str, *, timeout: float, options: Iterable[str] = ()) -> ssh.Answer:
-    """Open a session, and run its first program. command: a shell command that starts INTERPRETER at its end.
+    """Open a session, and run its first program.
 
-    Return the output of the command and the program. If the command ended without an answer of the program, return
-    its exit code and errors.
+    Return the output of the command and the program. If the command ended before the program answered, return
+    the command's exit code and error output.
+
+    Args:
+        command: A shell command whose last step is to start INTERPRETER.
     """
     close([host])
     session = Session(host, command, options)
@@ -113,10 +120,15 @@ def begin(host: Host, command: str, program: str, *, timeout: float, options: It
 
 
 def run(host: Host, program: str, *, timeout: float = 20, options: Iterable[str] = ()) -> ssh.Answer:
-    """Run a Python program on a node, in its session if there is one. options: of SSH for a new connection."""
+    """Run a Python program on a node, in its session if there is one.
+
+    Args:
+        options: The SSH options to use if a new connection is needed.
+    """
     session = _open.get(key_of(host))
     ready = session and session.process.poll() is None
-    if session and ready and session.free.acquire(blocking=False):  # a renewal of the lock does not wait
+    # If the session is busy, use a new process: a renewal of the lock must not wait for another program.
+    if session and ready and session.free.acquire(blocking=False):
         try:
             answer = session.run(program, timeout)
         finally:

@@ -30,7 +30,7 @@ class Answer:
 
     @property
     def exit_code(self) -> Exit:
-        """The exit code of a command of `cluster` that fails because this one did."""
+        """The exit code that `cluster` should have if it fails because of this result."""
         return Exit.FAILED if self.reached else Exit.UNREACHABLE
 
 
@@ -40,7 +40,7 @@ def argv(host: Host, *options: str, tty: bool = False) -> list[str]:
     words = [
         "ssh",
         *(word for option in options for word in ("-o", option)),
-    ]  # the first value applies
+    ]  # ssh uses the first value of an option, so these override the options below
     words += ["-o", f"ControlPath={known['ansible_control_path_dir']}/%C"]
     words += ["-o", "ControlMaster=auto", "-o", "ControlPersist=60s", "-o", "LogLevel=ERROR"]
     words += str(known["ansible_ssh_common_args"]).split()
@@ -59,7 +59,7 @@ def run(
     sudo: bool = True,
     options: Iterable[str] = (),
 ) -> Answer:
-    """Run a shell command on a node, by default as root. timeout: seconds."""
+    """Run a shell command on a node, by default as root. The timeout is in seconds."""
     if sudo and host.vars["ansible_become"]:
         command = "sudo -n sh -c " + quoted(command)
     try:
@@ -89,7 +89,7 @@ def on_all(hosts: Iterable[Host], work: Callable[[Host], T]) -> dict[str, T]:
 
 
 def close_all(hosts: Iterable[Host]) -> None:
-    """Close the shared connections to new commands, so that the next one checks the current host keys.
+    """Stop the shared SSH connections from accepting commands, so that the next command checks the host key again.
 
     Running commands continue.
     """
@@ -100,7 +100,7 @@ def close_all(hosts: Iterable[Host]) -> None:
 
 
 def close(socket: Path) -> None:
-    """Close a shared connection to new commands."""
+    """Stop a shared SSH connection from accepting new commands."""
     words = ["ssh", "-O", "stop", "-o", f"ControlPath={socket}", "none"]
     subprocess.run(words, capture_output=True, check=False, timeout=10)
     socket.unlink(missing_ok=True)

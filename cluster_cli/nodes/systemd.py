@@ -1,6 +1,7 @@
 """Ask systemd over D-Bus. Programs for nodes import this module (sessions.importing).
 
-`systemctl show` makes systemd compute all properties of each unit, which takes ten times as long as a few of them.
+`systemctl show` makes systemd compute all properties of each unit, which takes ten times as long as asking for
+only the few that are needed.
 The protocol: https://dbus.freedesktop.org/doc/dbus-specification.html
 """
 
@@ -23,9 +24,12 @@ Call = tuple[str, ...]  # path, interface, method, arguments
 
 
 def properties(names: Sequence[str], wanted: Sequence[str]) -> "list[dict[str, Any]]":
-    """Return these properties of each unit. wanted: such as `Unit.ActiveState` or `Service.MainPID`.
+    """Return the wanted properties of each unit.
 
     A property is None if the unit does not have it. Raise OSError if systemd does not answer.
+
+    Args:
+        wanted: Properties with their interface, for example `Unit.ActiveState` or `Service.MainPID`.
     """
     pairs = [each.split(".") for each in wanted]
     found = iter(ask([get(path_of(name), f"{BUS}.{kind}", key) for name in names for kind, key in pairs]))
@@ -38,7 +42,7 @@ def get(path: str, interface: str, name: str) -> Call:
 
 
 def at_boot(name: str) -> Call:
-    """Return the call for whether a unit starts at boot, as from `systemctl is-enabled`."""
+    """Return the call that asks whether a unit starts at boot, like `systemctl is-enabled`."""
     return OBJECT, f"{BUS}.Manager", "GetUnitFileState", name
 
 
@@ -81,17 +85,17 @@ def message(serial: int, call: Call, receiver: str = BUS) -> bytes:
 
 
 def string(text: str) -> bytes:
-    """Return a text as bytes, after its length."""
+    """Return a string in D-Bus encoding: its length, its bytes, and a zero byte."""
     return struct.pack("<I", len(text.encode())) + text.encode() + b"\0"
 
 
 def padded(data: bytes, size: int) -> bytes:
-    """Return the bytes with zeros up to a multiple of a size."""
+    """Return the bytes, padded with zeros to a multiple of `size`."""
     return data + bytes(-len(data) % size)
 
 
 def reply(answers: Any) -> "dict[int, Any]":
-    """Return the next result by the serial of its call; empty for a signal."""
+    """Read the next message. Return {serial number of the call: result}, or an empty dictionary for a signal."""
     order, kind, _, _, length, _, size = FIXED.unpack(exactly(answers, FIXED.size))
     if order != ord("l"):
         raise ConnectionError("systemd uses another byte order")
@@ -119,13 +123,13 @@ def result(fields: bytes, body: bytes) -> Any:
 
 
 def variant(data: bytes, at: int) -> "tuple[Any, int]":
-    """Return a value after its type, and the position after it."""
+    """Decode the variant at `at`: a type signature, then a value. Return the value and the position after it."""
     end = at + 1 + data[at]
     return read(data[at + 1 : end].decode(), data, end + 1)
 
 
 def read(kind: str, data: bytes, at: int) -> "tuple[Any, int]":
-    """Return a value of this type, and the position after it."""
+    """Decode a value of the D-Bus type `kind` at `at`. Return the value and the position after it."""
     if kind in NUMBERS:
         size = struct.calcsize(NUMBERS[kind])
         at += -at % size

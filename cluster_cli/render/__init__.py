@@ -1,1 +1,1 @@
-"""Results of all declarations together: rules, stages, the inventory and the status page."""
+"""What is computed from the declarations of all services: rules, stages, the inventory and the status page."""

@@ -7,5 +7,9 @@ from cluster_cli.topology.model import Topology
 
 
 def cluster_of(topology: Topology, access: Access = NO_PATHS) -> Cluster:
-    """Return a topology with all services. access: paths on the control machine, needed to render roles."""
+    """Return a topology combined with all services.
+
+    Args:
+        access: The paths on the control machine. They are only needed to compute the variables of roles.
+    """
     return Cluster(topology, SERVICES, access)

@@ -33,7 +33,7 @@ def revoke(path: Path, entries: Iterable[str]) -> None:
 
 
 def exchange(path: Path, node: str, spare: str) -> str:
-    """Exchange a node of a database and a spare, and return the changed lines as a diff.
+    """Swap a node of a database with a spare node, and return the changed lines as a diff.
 
     Raises ClusterError if the result would not be a valid topology; the file then stays unchanged.
     """
@@ -53,12 +53,12 @@ def exchange(path: Path, node: str, spare: str) -> str:
 
 
 def difference(old_text: str, new_text: str, name: str) -> str:
-    """Return the changed lines as a diff. name: of the file."""
+    """Return the changed lines as a diff of the file `name`."""
     return "\n".join(unified_diff(old_text.splitlines(), new_text.splitlines(), name, name, n=0, lineterm=""))
 
 
 def exchange_names(names: CommentedSeq | CommentedMap, other: Mapping[str, str]) -> None:
-    """Replace names in a list, or in the keys of a map, and keep the order. other: the new name by the old one."""
+    """Replace names in a list or in the keys of a map, keeping the order. `other` maps old names to new ones."""
     if isinstance(names, CommentedSeq):
         for i in reversed(range(len(names))):
             names[i], *more = exchanged(str(names[i]), other)
@@ -79,7 +79,7 @@ def exchange_names(names: CommentedSeq | CommentedMap, other: Mapping[str, str])
 
 
 def exchanged(text: str, other: Mapping[str, str]) -> list[str]:
-    """Return the names for an entry. A range is split around a name that changes."""
+    """Return the entries that replace one name or range. A range is split around a name that changes."""
     if other.keys().isdisjoint(expand(text)):
         return [text]
     runs = groupby(expand(text), key=lambda name: name in other)

@@ -8,7 +8,7 @@ from cluster_cli.render.inventory import Inventory
 
 Vars = dict[str, Any]
 LISTS = "cluster_lists"
-LONG = 100  # number of entries from which a list is written once
+LONG = 100  # a list with at least this many entries is written only once
 
 
 def document(inventory: Inventory) -> Vars:
@@ -38,7 +38,11 @@ def text(inventory: Inventory) -> str:
 
 
 class Lists:
-    """The long lists in the variables of nodes, each stored once. mark: marks text as a template, for Ansible."""
+    """The long lists in the variables of nodes, each stored once.
+
+    Args:
+        mark: Marks a text as a template that Ansible may evaluate.
+    """
 
     def __init__(self, mark: Callable[[str], str] = str) -> None:
         self._mark = mark

@@ -23,7 +23,7 @@ Check = Callable[[Topology], Iterator[Problem]]
 
 
 class TopologyError(ClusterError):
-    """An invalid topology. problems: (position, problem) pairs in the order of the file."""
+    """An invalid topology. `problems` has (position, problem) pairs, in the order of the file."""
 
     def __init__(self, path: Path, problems: list[tuple[Position, Problem]]) -> None:
         self.problems = problems
@@ -89,7 +89,7 @@ def unreadable(path: Path, why: str, hint: str = "specify a readable topology.ym
 
 
 def validated(text: str, path: Path, rules: Check) -> Topology:
-    """Return the valid topology in `text`. rules: additional ones."""
+    """Return the valid topology in `text`, checked by `rules` in addition to the usual rules."""
     try:
         tree, minor = read_expanded(text)
     except UnreadableError as error:
@@ -133,14 +133,17 @@ def in_file_order(
 
 
 def common_path(path: FieldPath) -> FieldPath:
-    """Return the path of a setting that many nodes can have from one line: a range or node_defaults."""
+    """Return the path of a node's setting without the node's name.
+
+    Many nodes can get a setting from one line, through a range or node_defaults. Its problem is then shown once.
+    """
     if path[:1] == ("node_defaults",):
         return ("nodes", *path[1:])
     return ("nodes", *path[2:]) if path[:1] == ("nodes",) and len(path) > 1 else path
 
 
 def as_written(tree: Tree, problem: Problem) -> Problem:
-    """Return a problem of all nodes of a range, with the range instead of the node."""
+    """Return a problem that all nodes of a range share, with the range in its path instead of one node's name."""
     nodes = tree.parts["nodes"][1]
     written = nodes.parts[problem.path[1]][1].written if problem.path[1] in nodes.parts else ""
     return replace(problem, path=("nodes", written, *problem.path[2:])) if written else problem

@@ -1,7 +1,7 @@
 """The status page of a monitoring node: a console template, which Prometheus evaluates for each request.
 
-Actions of the template are written as `[[ ... ]]`, because Ansible would evaluate Prometheus's own braces. Role
-prometheus replaces them. Prometheus escapes their results (Go's html/template).
+Actions of the template are written as `[[ ... ]]`, because Ansible would evaluate Prometheus's own braces. The
+role `prometheus` turns them into braces. Prometheus escapes the results of actions (Go's html/template).
 """
 
 import re
@@ -27,7 +27,7 @@ from cluster_cli.topology.model import Topology
 from cluster_cli.topology.monitoring import CRITICAL, Monitoring
 
 PATH = "/consoles/index.html"
-ANY_NODE = "ANY-NODE"  # a placeholder: names of nodes are in lower case
+ANY_NODE = "ANY-NODE"  # a placeholder that cannot be the name of a node, because those are in lower case
 HOUR, SLOT = 3600, 120  # seconds: the time range of the charts, and of one bar
 SOONEST = 5  # minimum interval in seconds at which browsers reload the page
 FIGURES = (
@@ -38,7 +38,9 @@ FIGURES = (
 )
 RUN_STARTS = "max by (run, verb, about, who, result) (cluster_run_started_timestamp_seconds)"
 RUNS = f"sort_desc(topk({RECENT_RUNS}, {RUN_STARTS}))"
-COLUMNS = {"copies": "copy", "files": "copy", "own": "copy", "binlogs": "fetch", "proof": "proof"}  # of backups
+# The column of the table of backups for each kind of backup job. "fetch" is for binary logs, and "proof" for the
+# restore test.
+COLUMNS = {"copies": "copy", "files": "copy", "own": "copy", "binlogs": "fetch", "proof": "proof"}
 Row = dict[str, Any]
 
 
@@ -122,7 +124,7 @@ def node_rows(inventory: Inventory) -> Iterator[Row]:
 
 
 def virtual_ip_rows(topology: Topology) -> Iterator[Row]:
-    """Yield each virtual IP. Its state is bad if not exactly one node holds it."""
+    """Yield each virtual IP. Its state is bad unless exactly one node holds it."""
     for name, balancer in topology.load_balancers.items():
         for vip in balancer.virtual_ips:
             held = f'cluster_virtual_ip_held{{address="{vip.address}"}}'
@@ -203,7 +205,7 @@ def alert_rows(topology: Topology, node: str) -> Iterator[Row]:
 
 
 def requests(topology: Topology, slot: int) -> str:
-    """Return the query for the HTTP requests to haproxy, from 0 to 10 of the maximum; empty without haproxy."""
+    """Return the query for haproxy's request rate, scaled so that its maximum is 10; empty without haproxy."""
     if not any(each.engine == "haproxy" for each in topology.load_balancers.values()):
         return ""
     rate = f"sum(rate(haproxy_frontend_http_requests_total[{slot}s]%s))"

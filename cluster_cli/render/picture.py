@@ -16,8 +16,10 @@ from cluster_cli.topology.model import Topology
 class Endpoint:
     """An address for clients.
 
-    served_by: the nodes behind it, in order of preference. tls_only: whether it is a database or a cache, which
-    accept only TLS although the URL does not show it.
+    Attributes:
+        served_by: The nodes behind the address, in order of preference.
+        tls_only: Whether the address is that of a database or a cache. These accept only TLS, although the URL
+            does not show it.
     """
 
     name: str
@@ -104,7 +106,7 @@ def endpoints(topology: Topology, inventory: Inventory) -> tuple[Endpoint, ...]:
 
 
 def frontend_endpoints(topology: Topology, inventory: Inventory) -> Iterator[Endpoint]:
-    """Yield the addresses of frontends: on the virtual IPs, or on the load balancer's nodes without any."""
+    """Yield the addresses of frontends: on the virtual IPs, or on the load balancer's nodes if it has none."""
     for name, balancer in topology.load_balancers.items():
         vips = [str(vip.address) for vip in balancer.virtual_ips]
         hosts = vips or [client_address(inventory.host(node)) for node in balancer.nodes]

@@ -17,9 +17,13 @@ TAKEN = {LAB, "contact", "existing", "own", "verify", "remove", "all", *STAGE_NA
 
 
 def all_stages(topology: Topology, path: Path) -> tuple[Stage, ...]:
-    """Return the stages of the cluster with the user's playbooks between them. path: the topology file.
+    """Return the stages of the cluster with the user's playbooks between them.
 
-    Such a stage has one role of its own name. No node has this role in the inventory; see `with_playbooks`.
+    The stage of a playbook has one role, with the same name as the stage. No node has this role in the inventory
+    until `with_playbooks` adds it.
+
+    Args:
+        path: The path of the topology file.
     """
     own = {
         name: Stage(name, f"Run {each.file}", (name,), file=resolve_path(path, each.file).absolute())
@@ -45,7 +49,7 @@ def with_playbooks(inventory: Inventory, topology: Topology) -> Inventory:
 
 
 def misplaced_playbooks(topology: Topology) -> Iterator[Problem]:
-    """Report names that a stage or role has, and places that do not exist."""
+    """Report playbooks that have the name of a stage or role, or whose `before` or `after` is invalid."""
     for name, playbook in topology.playbooks.items():
         at = ("playbooks", name)
         if name in TAKEN:
@@ -59,7 +63,7 @@ def misplaced_playbooks(topology: Topology) -> Iterator[Problem]:
 
 
 def unusable_playbooks(topology: Topology, path: Path) -> Iterator[Problem]:
-    """Report files that are missing or not playbooks, and hosts that do not exist. path: the topology file."""
+    """Report playbook files that are missing or invalid, or that name unknown hosts. `path` is the topology."""
     known = {"all", "ungrouped", "localhost", "127.0.0.1", *ROLES, *topology.nodes}
     for name, playbook in topology.playbooks.items():
         at, file = ("playbooks", name, "file"), resolve_path(path, playbook.file)

@@ -28,7 +28,7 @@ def declared_frontends(topology: Topology) -> tuple[ServiceFrontend, ...]:
 
 
 def with_all_frontends(topology: Topology) -> Topology:
-    """Return the topology with the frontends of all services. Without any, it is unchanged."""
+    """Return the topology with the frontends of all services; the same object if no service declares one."""
     return copied_with_frontends(topology) if declared_frontends(topology) else topology
 
 
@@ -44,7 +44,7 @@ def declared_snapshots(topology: Topology) -> tuple[Snapshots, ...]:
 
 
 def with_all_snapshots(topology: Topology) -> Topology:
-    """Return the topology with the snapshots of all services among its backups. Without any, it is unchanged."""
+    """Return the topology with the snapshots of all services among its backups; the same object if none exist."""
     return copied_with_snapshots(topology) if declared_snapshots(topology) else topology
 
 

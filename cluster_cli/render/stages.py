@@ -16,10 +16,12 @@ LAB = "lab"  # creates the nodes of a lab; `--only` accepts it in addition to th
 class Stage:
     """A stage with a playbook of the same name, which applies roles to the nodes that have them.
 
-    title: the names of its plays begin with it. A run is a single Ansible process, and its events belong to stages
-    by this title. may_fail: whether the run continues after a failure in this stage, although it fails in the end.
-    together: whether its nodes decide together.
-    file: the playbook, if it is one of the user.
+    Attributes:
+        title: The names of the stage's plays must begin with it. All stages run in one Ansible process, and the
+            title is how its events are assigned to stages.
+        may_fail: Whether the run continues after a failure in this stage. The run still ends as failed.
+        together: Whether the stage's nodes decide jointly which of them starts first.
+        file: Only for a playbook of the user: its path.
     """
 
     name: str
@@ -41,7 +43,7 @@ WITH_CERTIFICATES = tuple(
     each.name for each in SERVICES if each.name == "certificates" or each.certificates is not nothing
 )
 REMOVE = Stage("remove", "Remove what was installed", ())  # only for `cluster down`
-RETIRE = Stage("retire", REMOVE.title, ())  # the same for single nodes; its events belong to REMOVE
+RETIRE = Stage("retire", REMOVE.title, ())  # like REMOVE, but for single nodes; its events are shown under REMOVE
 MAY_FAIL = frozenset(stage.name for stage in STAGES if stage.may_fail)
 TOGETHER = frozenset(stage.name for stage in STAGES if stage.together)
 ROLES: tuple[str, ...] = tuple(role for stage in STAGES for role in stage.roles)
@@ -52,7 +54,9 @@ def stages_for(
 ) -> tuple[Stage, ...]:
     """Return the stages whose roles are among these groups, and the user's playbooks.
 
-    only: names of stages; all if it is empty. stages: those to choose from.
+    Args:
+        only: The names of the stages to return; empty for all.
+        stages: The stages to choose from.
     """
     needed = (stage for stage in stages if stage.file or groups & set(stage.roles))
     return tuple(stage for stage in needed if not only or stage.name in only)
@@ -61,9 +65,9 @@ def stages_for(
 def selected_stages(
     groups: set[str], only: Sequence[str], all_stages: Sequence[Stage] = STAGES
 ) -> tuple[Stage, ...]:
-    """Return the stages that `--only` selects; all if it is empty. all_stages: those to choose from.
+    """Return the stages from `all_stages` that `--only` selects; all that are needed if `only` is empty.
 
-    Raises ClusterError (exit 2) if one does not exist, or if the topology needs none of them.
+    Raises ClusterError (exit 2) if a selected stage does not exist, or if the topology needs none of them.
     """
     names = [LAB, *(stage.name for stage in all_stages)]
     if unknown := next((name for name in only if name not in names), None):

@@ -38,7 +38,7 @@ class Workspace:
         return cls(topology, ClusterPaths(path, topology.name))
 
     def render(self) -> Inventory:
-        """Return the inventory. If the operator's public key exists, it can log in as the admin user."""
+        """Return the inventory. In a lab, it authorizes the operator's public key, if any, for the admin user."""
         from cluster_cli.contract.connection import Access
         from cluster_cli.render.hosts import render
 
@@ -64,7 +64,7 @@ class Workspace:
         return hashlib.sha256(self.paths.topology.read_bytes()).hexdigest()
 
     def group(self, name: str) -> tuple[Host, ...]:
-        """Return the nodes with a role, or `all`. Raises ClusterError (exit 2) if there are none."""
+        """Return the nodes with a role, or all nodes for `all`. Raises ClusterError (exit 2) if there are none."""
         hosts = self.inventory.group(name)
         if not hosts:
             groups = ["all", *self.inventory.groups()]
@@ -72,7 +72,7 @@ class Workspace:
         return hosts
 
     def host(self, name: str) -> Host:
-        """Return the node with this name. Raises ClusterError (exit 2) with a similar name if there is none."""
+        """Return the node with this name. If there is none, raise ClusterError (exit 2) that suggests a name."""
         try:
             return self.inventory.host(name)
         except KeyError:
@@ -94,6 +94,6 @@ def short_path(workspace: Workspace) -> str:
 
 
 def command_line(workspace: Workspace, words: str) -> str:
-    """Return a command for this cluster, for messages. words: the command and its arguments."""
+    """Return the command line `cluster WORDS` for messages, with -C added if this cluster needs it."""
     path = short_path(workspace)
     return f"cluster {words}" + ("" if path == "." else f" -C {path}")

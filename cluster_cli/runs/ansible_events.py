@@ -24,8 +24,11 @@ PROGRESS = re.compile(r"(?P<kind>progress of|note on) (?P<node>\S+): (?P<text>.+
 class Translator:
     """Translates the events of one run, and counts the results of the current stage.
 
-    clock: seconds, monotonic. emit: receives the new events. redact: removes secrets from a text, before it is
-    shortened. playbook: the stage of all plays, if they are those of a user's playbook.
+    Args:
+        emit: Receives the translated events.
+        clock: Returns the time of a monotonic clock, in seconds.
+        redact: Removes secrets from a text. It is called before the text is shortened.
+        playbook: Only for a user's playbook: the stage to which all of its plays belong.
     """
 
     def __init__(
@@ -54,8 +57,12 @@ class Translator:
             self.result(STATUSES[kind], data)
         elif kind == "playbook_on_stats":
             self.stats = data
-        elif kind == "verbose" and (told := PROGRESS.search(raw.get("stdout", ""))):
-            self.emit(Step(self.name, self.redact(told["text"]), told["node"], keep=told["kind"] == "note on"))
+        elif kind == "verbose" and (progress := PROGRESS.search(raw.get("stdout", ""))):
+            self.emit(
+                Step(
+                    self.name, self.redact(progress["text"]), progress["node"], keep=progress["kind"] == "note on"
+                )
+            )
 
     @property
     def name(self) -> str:

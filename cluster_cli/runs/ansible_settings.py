@@ -1,6 +1,6 @@
 """Settings that make Ansible fast: Mitogen's strategy if it is compatible, and only the required collection.
 
-Mitogen keeps one Python process per node instead of starting one per task. The tasks do the same.
+Mitogen keeps one Python process per node instead of starting one per task. It does not change what tasks do.
 """
 
 from __future__ import annotations
@@ -18,7 +18,7 @@ if TYPE_CHECKING:  # scripts/molecule runs without these packages
 from cluster_cli.base.paths import PACKAGE
 
 SWITCH = "CLUSTER_ACCELERATE"
-NEWEST_KNOWN = (2, 21)  # of ansible-core, according to Mitogen 0.3.54
+NEWEST_KNOWN = (2, 21)  # the newest version of ansible-core that Mitogen 0.3.54 supports
 OURS = PACKAGE / "collections"
 
 
@@ -33,8 +33,8 @@ def strategy() -> dict[str, str]:
 def with_one_python(inventory: Inventory) -> Inventory:
     """Return the inventory with which Mitogen starts one Python process on each node instead of two.
 
-    By default, it starts one as the login user, and from there one as root for all tasks. Both receive and compile
-    the same modules.
+    By default, Mitogen starts one process as the login user, which starts a second one as root for all tasks. Both
+    would receive and compile the same modules.
     """
     root = {"ansible_become": False, "ansible_python_interpreter": "sudo -n -H /usr/bin/python3"}
     changed = ({**host.vars, **(root if host.vars["ansible_become"] else {})} for host in inventory.hosts)

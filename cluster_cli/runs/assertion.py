@@ -27,7 +27,7 @@ def in_words(message: str) -> str:
             found, expected = (plain_value(ast.literal_eval(side)) for side in (test.left, test.comparators[0]))
             return f"found {found}; expected {WORDS[type(test.ops[0])]}{expected}"
     except (ValueError, TypeError):
-        pass  # not only literals
+        pass  # the assertion has an operand that is not a literal
     return message
 
 

@@ -28,9 +28,12 @@ def converge_in_order(
     check: bool = False,
     debug: bool = False,
 ) -> Converged:
-    """Apply the stages. inventory: each node is only in the groups of the roles that it needs.
+    """Apply the stages.
 
-    A failure ends the run before the next process; in check mode, only an interruption does.
+    After a failure, no further Ansible process is started. In check mode, only an interruption stops the run.
+
+    Args:
+        inventory: The inventory in which each node is only in the groups of the roles that it needs.
     """
     done = Converged()
     for part in parts(stages):
@@ -58,7 +61,7 @@ def converge_in_order(
 
 
 def parts(stages: Sequence[Stage]) -> Iterator[list[Stage]]:
-    """Yield the stages that share a process."""
+    """Split the stages into groups that each run in one Ansible process."""
     for own, group in groupby(stages, key=lambda stage: stage.file is not None):
         if own:
             yield from ([stage] for stage in group)
@@ -67,7 +70,7 @@ def parts(stages: Sequence[Stage]) -> Iterator[list[Stage]]:
 
 
 def joined(one: Converged, other: Converged) -> Converged:
-    """Return the result of two processes."""
+    """Return the combined result of two Ansible processes."""
     return replace(
         other,
         changed=one.changed + other.changed,

@@ -22,7 +22,7 @@ def ends_cleanly() -> Iterator[None]:
 
 @contextmanager
 def replaced(handler: Handler) -> Iterator[None]:
-    """Handle ENDINGS with this handler in this block. SIGHUP stays ignored if it was, for nohup(1)."""
+    """Use `handler` for the signals in ENDINGS during the block. An ignored SIGHUP stays ignored, for nohup(1)."""
     before = {number: signal.getsignal(number) for number in ENDINGS}
     if before[signal.SIGHUP] is signal.SIG_IGN:
         del before[signal.SIGHUP]

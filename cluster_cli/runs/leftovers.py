@@ -15,7 +15,7 @@ END_SECONDS = supervise.KILL_SECONDS + 2
 
 
 class Supervised:
-    """A command under cluster_cli/runs/supervise.py. On an exception in the context, it is stopped."""
+    """Runs a command under supervise.py. As a context manager, it stops the command if the block raises."""
 
     def __init__(self, pid_file: Path) -> None:
         self.pid_file = pid_file
@@ -46,11 +46,13 @@ class Supervised:
 
 
 def kill_leftovers(state: Path) -> list[int]:
-    """Kill processes of killed runs of a cluster on this machine. Return their ids.
+    """Kill the processes that killed runs of a cluster left on this machine. Return their process IDs.
 
-    state: the cluster's state directory; the caller holds its lock. Normally, the supervisor stops the processes
-    of a run, even if `cluster` was killed. This covers the time until then, and a supervisor that was killed
-    itself.
+    Normally, the supervisor stops the processes of a run, even if `cluster` was killed. This function handles the
+    cases in which the supervisor has not done so yet, or was killed itself.
+
+    Args:
+        state: The cluster's state directory. The caller must hold its lock.
     """
     mark = f"{MARK}={state}/runs/".encode()
     found = [pid for pid, _ in supervise.parents() if mark in environment_of(pid)]

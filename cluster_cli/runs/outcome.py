@@ -25,7 +25,7 @@ SCHEMA_VERSION = 1
 
 @dataclass
 class Outcome:
-    """The result of a run: its parts, and the unreachable nodes."""
+    """The result of a run: that of Ansible, that of the verification, and the unreachable nodes."""
 
     converged: Converged = field(default_factory=Converged)
     verified: Verified | None = None
@@ -33,7 +33,7 @@ class Outcome:
 
     @property
     def code(self) -> Exit:
-        """The exit code. If several apply, the first one in this order counts."""
+        """The exit code. If several apply, the first of the cases below wins."""
         if self.converged.interrupted or (self.verified and self.verified.interrupted):
             return Exit.INTERRUPTED
         if self.converged.failed:
@@ -46,7 +46,7 @@ class Outcome:
 
     @property
     def done(self) -> bool:
-        """Whether all nodes are done, except for failures in independent stages."""
+        """Whether the run finished on all nodes. Failures in stages that no other stage needs do not count."""
         return not (self.converged.stopped or self.unreachable or self.converged.unreachable)
 
 
@@ -116,7 +116,7 @@ def errors(outcome: Outcome, run: RunDir, cluster: str) -> list[ClusterError]:
 def failed_task(task: TaskEnded, run: RunDir, cluster: str) -> ClusterError:
     """Return the error for a failed task, with the module's message and the command to repeat only that stage.
 
-    If its nodes decide together, it must be repeated on all of them.
+    If the nodes of the stage decide jointly which of them starts first, the command repeats it on all nodes.
     """
     alone = "" if task.stage in TOGETHER else f" --node {task.node}"
     return ClusterError(

@@ -14,7 +14,12 @@ SYSTEM = ("/usr/share/ansible", "/etc/ansible")
 
 @dataclass(frozen=True)
 class PlaybookSettings:
-    """The settings. topology: the path of its file; cluster: its name."""
+    """Ansible's settings for a playbook of the user.
+
+    Attributes:
+        topology: The path of the topology file.
+        cluster: The cluster's name.
+    """
 
     topology: Path
     cluster: str
@@ -22,8 +27,8 @@ class PlaybookSettings:
     def environment(self) -> dict[str, str]:
         """Return the environment variables that differ from those for the cluster's roles.
 
-        Roles and collections are found beside the topology, and where Ansible looks by default. Files can be
-        encrypted with the key of the cluster's secrets, or with one that it replaced.
+        Roles and collections are searched in the directory of the topology, and then in Ansible's default paths.
+        Files can be encrypted with the key of the cluster's secrets, or with an earlier key that was replaced.
         """
         key = VaultKey.of(self.cluster)
         named = os.environ.get("ANSIBLE_VAULT_IDENTITY_LIST")
@@ -45,7 +50,7 @@ class PlaybookSettings:
         return f"{self.topology.parent / kind}:{os.environ.get(f'ANSIBLE_{kind.upper()}_PATH', default)}"
 
     def inventory_folder(self, parent: Path) -> Path:
-        """Create a directory for the inventory, in which Ansible finds the variables beside the topology."""
+        """Create a directory for the inventory, with links to the variable directories next to the topology."""
         (folder := parent / "beside").mkdir()
         for name in VARIABLES:
             if (variables := self.topology.parent / name).is_dir():

@@ -37,8 +37,13 @@ CHANGES_NOTHING = ("plan", "verify")  # these commands do not start during anoth
 class Run:
     """An active run.
 
-    listener: receives the events; head: the end of the history; lease: its lock on the nodes; code and summary:
-    set before it ends. redact: removes secrets from output.
+    Attributes:
+        listener: Receives the events.
+        head: The record in the history that says that this run started.
+        lease: The run's lock on the nodes.
+        redact: Removes secrets from output.
+        code: The exit code. The command sets it before the run ends.
+        summary: Further facts for the event RunEnded. The command sets them before the run ends.
     """
 
     workspace: Workspace
@@ -86,7 +91,7 @@ class Run:
 
     @property
     def lock_request(self) -> str:
-        """The request for the nodes' locks."""
+        """The action for the nodes' locks: "take", or "look" to only check that no other run holds them."""
         return "look" if self.folder.verb in CHANGES_NOTHING else "take"
 
     def tell(self, node: str, text: str) -> None:
@@ -119,12 +124,15 @@ def recorded(
 ) -> Iterator[Run]:
     """Hold the cluster's lock and record the run until the block ends.
 
-    unsealed: continue if the secrets cannot be read, for a run that needs none. locked: hold the lock; a run that
-    changes nothing does not need it. The nodes are locked in the stage `contact`, or at once if the run has no
-    such stage.
+    The nodes are locked in the stage `contact`, or at once if the run has no such stage. At the end, the run is
+    stored on the monitoring nodes.
 
     Raises ClusterError (exit 75) if another run holds the lock. An error in the block ends the run with its exit
-    code, and is raised again. At the end, the run is stored on the monitoring nodes.
+    code, and is raised again.
+
+    Args:
+        unsealed: Whether the run needs no secrets. They are then not read, so their key may be missing.
+        locked: Whether to hold the lock. A run that changes nothing does not need it.
     """
     state = workspace.paths.state
     with lock.held(workspace.paths.lock, verb) if locked else nullcontext(), stored_on_nodes(workspace):
@@ -163,7 +171,7 @@ def recorded(
 
 @contextmanager
 def stored_on_nodes(workspace: Workspace) -> Iterator[None]:
-    """Store the run in this block on the monitoring nodes, whatever its result. Report failures."""
+    """When the block ends, store the run on the monitoring nodes, whatever its result. Print any failure."""
     try:
         yield
     finally:
@@ -176,7 +184,11 @@ def stored_on_nodes(workspace: Workspace) -> Iterator[None]:
 def noted(
     workspace: Workspace, verb: str, arguments: Mapping[str, object], *, locked: bool = True
 ) -> Iterator["Link"]:
-    """Record a command without stages in the history: its user and its end. locked: hold the cluster's lock."""
+    """Record in the history who runs a command that has no stages, and how it ends.
+
+    Args:
+        locked: Whether to hold the cluster's lock during the block.
+    """
     held = lock.held(workspace.paths.lock, verb) if locked else nullcontext()
     with held, recorded_in_history(workspace, verb, rundir.new_name(verb), arguments) as link:
         yield link
@@ -184,7 +196,13 @@ def noted(
 
 @dataclass
 class Link:
-    """The two records of a run in the history. journal: its digest is in the second one; code: the exit code."""
+    """Connects the two records of a run in the history: the one for its start, and the one for its end.
+
+    Attributes:
+        head: The record of the start.
+        code: The exit code to write to the record of the end.
+        journal: The journal whose digest is written to the record of the end.
+    """
 
     head: chain.Head
     code: int = Exit.OK
@@ -219,7 +237,7 @@ def recorded_in_history(
 
 
 def prune(state: Path, running: str) -> None:
-    """Delete the directories of old runs, after a record in the history."""
+    """Delete the directories of old runs, after recording in the history that they were pruned."""
     old = [run for run in rundir.outdated(state, days=KEEP_DAYS, keep=KEEP_RUNS) if run.name != running]
     if old:
         chain.add(chain.history_path(state), "pruned", {"runs": [run.name for run in old]})

@@ -35,7 +35,11 @@ KEPT_LINES = 200
 
 @dataclass(frozen=True)
 class Converged:
-    """The result of running stages. failures: tasks that failed and were not rescued."""
+    """The result of running stages.
+
+    Attributes:
+        failures: The tasks that failed and were not rescued.
+    """
 
     changed: int = 0
     failures: tuple[TaskEnded, ...] = ()
@@ -69,13 +73,16 @@ def converge(
 ) -> Converged:
     """Run the stages' playbooks in one Ansible process, and pass events to `emit`.
 
-    folder: the run's directory, for the inventory and, with debug, Ansible's output. limit: only these nodes.
-    check: change nothing. redact: removes secrets from output and files. own: the settings, if the only stage is a
-    playbook of the user.
-
     Raises ClusterError (exit 75) if the run lost its lock on the nodes.
+
+    Args:
+        folder: The run's directory. It receives the inventory and, with `debug`, Ansible's output.
+        limit: The nodes to run on; empty for all.
+        check: Whether to use Ansible's check mode, which changes nothing.
+        redact: Removes secrets from output and files.
+        own: Only if the single stage is a playbook of the user: the settings for that playbook.
     """
-    sessions.close(inventory.hosts)  # Ansible may restart what they depend on
+    sessions.close(inventory.hosts)  # Ansible may restart services that the sessions depend on
     with scratch() as data, Output(folder / "ansible.log" if debug else None, redact) as words:
         inventory_file = (own.inventory_folder(data) if own else folder) / "inventory.json"
         write_private(inventory_file, text(with_one_python(inventory) if strategy() and not own else inventory))
@@ -143,8 +150,11 @@ def run_ansible(
 ) -> Any:
     """Run the stages' playbooks with one ansible-playbook. Return ansible-runner's Runner.
 
-    take: receives each event. No output is written to disk here. variables: environment variables; some of them
-    identify the processes. When this function returns or raises, all of them have ended.
+    No output is written to disk here. When this function returns or raises, all of Ansible's processes have ended.
+
+    Args:
+        take: Receives each event.
+        variables: The environment variables. Some of them mark the processes as belonging to this run.
     """
     from ansible_runner.interface import init_runner  # slow to import
 
@@ -183,9 +193,12 @@ def playbook_of(stage: Stage) -> Path:
 
 
 def environment(stop_file: Path, own: PlaybookSettings | None = None) -> dict[str, str]:
-    """Return the environment variables for Ansible, without secrets. own: the settings of a user's playbook.
+    """Return the environment variables for Ansible. They contain no secrets.
 
-    ansible-runner disables host key checking by default.
+    Host key checking is enabled explicitly, because ansible-runner disables it by default.
+
+    Args:
+        own: Only for a playbook of the user: its settings.
     """
     return {
         "ANSIBLE_CONFIG": str(shipped("ansible.cfg")),

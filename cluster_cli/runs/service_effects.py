@@ -30,7 +30,11 @@ def arguments(result: Raw) -> Raw:
 
 @dataclass
 class Expected:
-    """Corrects the results for services in check mode. files: those that would change, by node."""
+    """Corrects the results of service tasks in check mode.
+
+    Attributes:
+        files: The files that would change, by node.
+    """
 
     files: dict[str, set[str]] = field(default_factory=dict)
 

@@ -22,7 +22,7 @@ from time import monotonic, sleep
 
 PR_SET_PDEATHSIG, PR_SET_CHILD_SUBREAPER = 1, 36  # linux/prctl.h
 PATIENCE_SECONDS = 5  # time for remaining processes to end by themselves
-LONGEST_PAUSE_SECONDS = 0.1  # processes that are not its children end without a signal
+LONGEST_PAUSE_SECONDS = 0.1  # the interval of polling: only a direct child sends SIGCHLD when it ends
 KILL_SECONDS = 10  # a process that waits for a failed disk cannot be killed
 SHARED_CONNECTION = b"[mux]"  # in the process title of OpenSSH's ControlMaster
 
@@ -83,7 +83,8 @@ def exit_code_of(child: int) -> int:
 def await_descendants(seconds: float) -> None:
     """Wait for the remaining processes to end by themselves.
 
-    It looks again when a child ends, because reading all processes takes much time on a machine with a lab.
+    The process list is read again only when a child ends or after a pause, because reading it is slow on a
+    machine that runs a lab.
     """
     end = monotonic() + seconds
     signal.pthread_sigmask(signal.SIG_BLOCK, [signal.SIGCHLD])

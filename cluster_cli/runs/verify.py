@@ -19,9 +19,9 @@ from cluster_cli.runs.assertion import in_words
 from cluster_cli.security.secrets.redact import NO_SECRETS, Redactor
 
 OUTCOMES = ("passed", "failed", "skipped")
-QUICK = ("-p", "no:unraisableexception", "-p", "no:logging")  # they cost as much as the tests
+QUICK = ("-p", "no:unraisableexception", "-p", "no:logging")  # these plugins take as long as the tests
 NOTE = "note"  # the property with a note of a passed test
-hook = HookimplMarker("pytest")  # same as pytest's, without the half second to import it
+hook = HookimplMarker("pytest")  # the same as pytest.hookimpl, but importing pytest takes half a second
 
 
 @dataclass
@@ -105,9 +105,13 @@ def verify(
     junit: Path | None = None,
     redact: Redactor = NO_SECRETS,
 ) -> Verified:
-    """Verify all nodes and roles, or the selected ones. junit: a file for JUnit XML. redact: removes secrets.
+    """Verify all nodes and roles, or the selected ones.
 
     Raises ClusterError if the tests cannot be run.
+
+    Args:
+        junit: A file to which the results are written as JUnit XML.
+        redact: Removes secrets from the results.
     """
     import pytest  # slow to import
 

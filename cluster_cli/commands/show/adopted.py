@@ -10,7 +10,7 @@ from cluster_cli.operations.adopt.source import Left
 
 
 def same_lines(left: Iterable[Left]) -> dict[tuple[str, int, str, str], list[str]]:
-    """Return the machines by line, because several often have the same file."""
+    """Group the lines without an equivalent in the topology. Return the machines that have each line."""
     found: dict[tuple[str, int, str, str], list[str]] = {}
     for row in left:
         nodes = found.setdefault((row.source.file, row.source.line, row.text, row.why), [])

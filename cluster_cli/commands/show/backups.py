@@ -23,7 +23,9 @@ def document(
 ) -> dict[str, Any]:
     """Return the document of `cluster backups -o json` (docs/reference/backups.md).
 
-    answers: those of the backup nodes by name. backup_nodes: the nodes that make backups of each database.
+    Args:
+        answers: The answer of each backup node, by the node's name.
+        backup_nodes: For each database, the nodes that make its backups.
     """
     return {
         "schema_version": 1,
@@ -64,7 +66,7 @@ def file_backups(entry: Document, name: str) -> list[dict[str, Any]]:
 
 
 def own_file_backups(entry: Document) -> list[dict[str, Any]]:
-    """Return the versions that a node has of the cluster's own files, oldest first."""
+    """Return the backups that a node has of the topology and the secrets, oldest first."""
     rows = [each for each in entry["backups"] if each["kind"] == "cluster"]
     names = ("id", "kind", "bytes", "stored", "digest")
     return [{**{name: each[name] for name in names}, "time": moment(each["at"])} for each in rows]
@@ -76,7 +78,7 @@ def moment(at: float) -> str:
 
 
 def tables(document: Document) -> Group:
-    """Return a table for each node and database. Fetches of binary logs are summed up."""
+    """Return a table for each node and database. The backups of binary logs are summarized in one line."""
     return Group(*(part for node, entry in document["nodes"].items() for part in node_tables(node, entry)))
 
 
@@ -98,7 +100,10 @@ def node_tables(node: str, entry: Document) -> Iterator[Table | Text]:
 
 
 def files_table(rows: list[Document]) -> Table:
-    """Return a table with a row for each backup of files or of a service. Only those of services are tested."""
+    """Return a table with a row for each backup of files or of a service.
+
+    Only backups of services have a restore test, so the column "tested" is omitted if no backup passed one.
+    """
     columns = ["id (time in UTC)", "node", "size", "stored", "duration"]
     tested = any(backup["proven"] for backup in rows)
     table = Table(*columns, *(["tested"] if tested else []), box=SIMPLE_HEAD, pad_edge=False)
@@ -110,16 +115,17 @@ def files_table(rows: list[Document]) -> Table:
 
 
 def own_files_line(node: str, rows: list[Document]) -> Text:
-    """Return a line on the cluster's own files."""
+    """Return a line on the backups of the cluster's own files: the topology and the secrets."""
     if not rows:
-        return Text(f"{node} has no backup of the cluster's own files; create one: cluster up", style="yellow")
-    return Text(f"the cluster's own files on {node}: {len(rows)} versions, the latest {rows[-1]['id']}")
+        return Text(f"{node} has no backup of the topology and secrets; create one: cluster up", style="yellow")
+    return Text(f"topology and secrets on {node}: {len(rows)} versions, the latest {rows[-1]['id']}")
 
 
 def copies_table(backups: list[Document]) -> Table:
     """Return a table with a row for each backup.
 
-    It also has a row for each time the database was restored: no binary logs lead across a restore.
+    It also has a row for each time the database was restored, because binary logs from after a restore cannot be
+    applied to a backup from before it.
     """
     first = Column("id (time in UTC)", no_wrap=True)
     table = Table(first, "node", "size", "stored", "duration", "tested", box=SIMPLE_HEAD, pad_edge=False)
@@ -136,12 +142,12 @@ def copies_table(backups: list[Document]) -> Table:
 
 
 def binlog_line(backups: list[Document]) -> Iterator[str]:
-    """Yield a line on the binary logs: their number, size and last position."""
+    """Yield a line on the backups of binary logs: their number, total size and last position."""
     binlogs = [backup for backup in backups if backup["kind"] == "binlogs"]
     if binlogs:
         stored = size(sum(backup["stored"] for backup in binlogs))
         last = binlogs[-1]
-        yield f"  binary logs: {len(binlogs)} fetches, {stored}, up to {last['position']} ({last['time'][:19]})"
+        yield f"  binary logs: {len(binlogs)} backups, {stored}, up to {last['position']} ({last['time'][:19]})"
 
 
 def restore_test_line(test: Document) -> Text:
@@ -162,7 +168,7 @@ def status_lines(rows: Mapping[str, Any]) -> Iterator[Text]:
             if "own" in states:
                 age = states["own"]["age_seconds"]
                 kept = "no backup" if age is None else f"backed up at the last change, {short_duration(age)} ago"
-                yield Text(f"the cluster's own files on {node}: {kept}")
+                yield Text(f"topology and secrets on {node}: {kept}")
                 continue
             kinds = [kind for kind in (*KINDS, *OF_FILES) if kind in states]
             ages = [(kind, states[kind]["age_seconds"], states[kind]["failed"]) for kind in kinds]

@@ -19,7 +19,7 @@ Row = Mapping[str, Any]
 
 
 def target_list(known: Sequence[Target]) -> Columns:
-    """Return what can be measured, or why not."""
+    """Return a table of the targets, each with its address or the reason why it cannot be measured."""
     rows = [
         (each.name, Text(f"not possible: {each.impossible}", style="dim") if each.impossible else each.address)
         for each in known
@@ -28,7 +28,7 @@ def target_list(known: Sequence[Target]) -> Columns:
 
 
 def result(document: Row) -> Group:
-    """Return the figures of each part, the servers, and what could not be measured."""
+    """Return the figures of each phase, the requests per server, and notes on what could not be measured."""
     return Group(*tables(document))
 
 
@@ -48,14 +48,14 @@ def tables(document: Row) -> Iterator[RenderableType]:
 
 
 def part(row: Row) -> tuple[Cell, ...]:
-    """Return the row of a part."""
+    """Return the table row for one phase of the benchmark."""
     failed = Text(str(row["failed"]), style="red" if row["failed"] else "")
     latencies = (milliseconds(row["latency"].get(each)) for each in PERCENTILES)
     return TITLES[row["part"]], str(row["requests"]), f"{row['per_second']:.0f}", failed, *latencies
 
 
 def reasons(document: Row) -> Iterator[str]:
-    """Yield why requests failed in each part."""
+    """Yield why requests failed in each phase."""
     for row in document["parts"]:
         for reason, number in row["errors"].items():
             yield f"{TITLES[row['part']]}: {number} failed: {reason}"
@@ -68,7 +68,7 @@ def server(row: Row) -> tuple[Cell, ...]:
 
 
 def next_step(workspace: Workspace, target: Target, document: Row) -> str:
-    """Return the command that follows a result."""
+    """Return the command to suggest after a benchmark."""
     if any(row["failed"] for row in document["parts"]):
         return f"see why requests failed: {command_line(workspace, f'logs -n {target.nodes[0]}')}"
     service = f"load-balancer/{target.balancer}" if target.balancer and not target.database else target.name

@@ -28,7 +28,7 @@ def cells(row: Mapping[str, Any]) -> tuple[str | Text, ...]:
 
 
 def short_names(names: Sequence[str]) -> list[str]:
-    """Return the names without those that only add the domain to another one."""
+    """Return the names, omitting a fully qualified name if its short form is also in the list."""
     return [name for name in names if name.partition(".")[0] == name or name.partition(".")[0] not in names]
 
 

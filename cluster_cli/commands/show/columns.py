@@ -14,7 +14,11 @@ Cell = str | Text
 
 @dataclass(frozen=True)
 class Columns:
-    """Rows of cells for a rich console. right: indexes of columns that are aligned right."""
+    """A table for a rich console.
+
+    Attributes:
+        right: The indexes of the columns that are aligned to the right.
+    """
 
     rows: Sequence[Sequence[Cell]]
     right: tuple[int, ...] = ()
@@ -42,7 +46,7 @@ def longest_row(rows: Sequence[Sequence[Text]]) -> int:
 
 
 def wrapped(line: Text, last: Text, console: Console, width: int) -> Iterator[Text]:
-    """Yield the line with its last cell, which wraps below its own beginning."""
+    """Yield the line with its last cell appended. If the cell wraps, further lines are indented to its column."""
     indent = line.cell_len
     if width - indent < min(NARROW, last.cell_len):
         yield stripped(line)

@@ -21,7 +21,7 @@ class Output(Console):
 
 
 def show(*parts: RenderableType, stderr: bool = False) -> None:
-    """Print objects of rich, or text."""
+    """Print text, or anything else that rich can render."""
     console = Output(stderr=stderr)
     for part in parts:
         console.print(part)

@@ -54,7 +54,7 @@ def drill_result(row: Mapping[str, Any]) -> Iterator[RenderableType]:
 
 
 def times(moments: Mapping[str, float | None]) -> str:
-    """Return the moments of a drill that are known, in seconds after the fault."""
+    """Return a line with the time of each known event of a drill, in seconds after the fault."""
     known = {name.replace("_", " "): at for name, at in moments.items() if at is not None}
     return "after the fault: " + ", ".join(f"{name} {at:g} s" for name, at in known.items())
 

@@ -16,7 +16,7 @@ Document = Mapping[str, Any]
 
 
 def table(document: Document) -> Group:
-    """Return a table of resources that run out, then a line for each group of others."""
+    """Return a table of the resources that will run out, followed by lines on the remaining resources."""
     rows = document["resources"]
     silent = [
         Text(f"{node} does not answer: {row['why']}", style="red")
@@ -49,7 +49,7 @@ def alarming_table(rows: list[Document]) -> Table:
 
 
 def other_lines(document: Document) -> Iterator[Text]:
-    """Yield a line for each unclear resource, then the numbers of the others."""
+    """Yield a line for each resource with an unclear forecast, then count those that are steady or too new."""
     rows, period = document["resources"], short_duration(document["within_seconds"])
     for row in rows:
         if row["state"] == UNCLEAR:

@@ -12,7 +12,8 @@ SHORTEST_PASSPHRASE = 12
 def passphrase(file: Path | None, *, confirm: bool) -> str:
     """Return a passphrase: the first line of a file, or what the user types.
 
-    Raises ClusterError (exit 2) if a new one is too short.
+    With `confirm`, the passphrase is a new one: the user types it twice, and ClusterError (exit 2) is raised if it
+    is too short.
     """
     if file:
         text = file.read_text(encoding="utf-8").partition("\n")[0]

@@ -13,7 +13,7 @@ from cluster_cli.operations.plan import CREATE, REMOVE, Change
 from cluster_cli.runs.progress import Detail
 from cluster_cli.runs.progress.text import name_some
 
-MOST_NODES = 5  # named in a line
+MOST_NODES = 5  # the maximum number of nodes that one line names
 COLOURS = {"+": "green", "-": "red"}
 # Effects on nodes and services, the most important for users first.
 STYLES = {
@@ -29,7 +29,8 @@ STYLES = {
 def show_plan(changes: Sequence[Change], cluster: str, *, diff: bool, detail: Detail = None) -> None:
     """Print the summary, then the changes if they are requested, fit on the screen, or go to a file.
 
-    detail: "quiet" for only the summary, "verbose" for everything.
+    Args:
+        detail: "quiet" prints only the summary; "verbose" always prints the changes.
     """
     console = Output()
     console.print(summary(changes))
@@ -54,7 +55,7 @@ def summary(changes: Sequence[Change]) -> Group:
 
 
 def change_count(changes: Sequence[Change]) -> str:
-    """Return the number of changes. What a new node needs cannot be counted."""
+    """Return the number of changes as text. New and removed nodes are counted as nodes, not as changes."""
     nodes_by_action = {
         action: [change.node for change in changes if change.action == action] for action in (CREATE, REMOVE)
     }
@@ -71,7 +72,7 @@ def change_count(changes: Sequence[Change]) -> str:
 
 
 def effect_rows(changes: Sequence[Change]) -> Iterator[tuple[Cell, ...]]:
-    """Yield each effect with its nodes and its object: services first, then other changes by stage."""
+    """Yield a row for each effect, such as a restart, with the nodes and the affected service or task."""
     nodes: dict[tuple[str, str], list[str]] = {}
     for change in changes:
         verb, _, what = change.action.partition(" ")

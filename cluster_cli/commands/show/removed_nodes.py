@@ -1,4 +1,4 @@
-"""Ask whether lab nodes may be removed that are no longer in the topology, or can only be re-created."""
+"""Ask before deleting lab nodes: those no longer in the topology, and stopped ones that cannot start again."""
 
 import sys
 from collections.abc import Callable
@@ -17,7 +17,9 @@ T = TypeVar("T")
 def nodes_to_remove(workspace: Workspace, cluster: str, *, agreed: bool, may_ask: bool) -> list[str]:
     """Return the nodes that `up` should remove; none without consent.
 
-    agreed: consent by an option. may_ask: whether to ask, which also needs a terminal.
+    Args:
+        agreed: Whether the user already gave consent with an option.
+        may_ask: Whether the user may be asked. Without a terminal, the user is never asked.
     """
     names = removed_nodes(workspace)
     if not names or agreed:

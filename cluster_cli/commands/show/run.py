@@ -37,9 +37,11 @@ def show_outcome(
     detail: Detail = None,
     matrix: bool = False,
 ) -> None:
-    """Print the end of `up` and `verify`: errors, times, addresses and the next step. JSON goes to stdout alone.
+    """Print the end of `up` and `verify`: errors, times, addresses and the next step. Only JSON goes to stdout.
 
-    detail: "quiet" for only the errors.
+    Args:
+        detail: "quiet" prints only the errors.
+        matrix: Whether to print the results of the checks for each node.
     """
     records = list(read(run.journal))
     console, quiet = Console(stderr=True), detail == "quiet"
@@ -64,7 +66,7 @@ def show_outcome(
 
 
 def show_errors(errors_to_show: Sequence[ClusterError]) -> None:
-    """Print errors with their four parts, at most MOST_ERRORS of them."""
+    """Print at most MOST_ERRORS errors, each with what failed, where, why, and the next step."""
     for error in errors_to_show[:MOST_ERRORS]:
         click.echo(paint("error: ", fg="red", bold=True) + str(error), err=True)
     if len(errors_to_show) > MOST_ERRORS:

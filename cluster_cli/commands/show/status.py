@@ -43,7 +43,7 @@ def summary(document: Document) -> Iterator[RenderableType]:
 
 
 def problem_rows(document: Document) -> Iterator[Columns]:
-    """Yield the problems with the next command. Problems in sequence with the same command have it once."""
+    """Yield the problems, and the command to run next. Consecutive problems that share a command show it once."""
     problems = zip_longest(document["problems"], document.get("next", ()), fillvalue="")
     for command, rows in groupby(problems, key=itemgetter(1)):
         texts = [text for text, _ in rows]
@@ -76,7 +76,7 @@ def drill_lines(drills: Sequence[Mapping[str, str]]) -> Iterator[Text]:
 
 
 def node_rows(document: Document) -> Iterator[tuple[Cell, ...]]:
-    """Yield a row for each node. The problems of a node are in the head."""
+    """Yield a row for each node. Its problems are not repeated here: the summary lists them."""
     yield tuple(Text(name, style="bold") for name in ("node", "address", "state", "services", "disk", "clock"))
     for name, row in document["nodes"].items():
         word, style = NODE_WORDS[colour(name, row, document)]
@@ -121,7 +121,8 @@ def backend_rows(document: Document) -> Iterator[tuple[Cell, ...]]:
 def servers(backend: Mapping[str, Any], stopped: Collection[str]) -> Text:
     """Return the servers of a backend by state. If one server takes all connections, the others are in reserve.
 
-    stopped: nodes whose servers cannot be in reserve.
+    Args:
+        stopped: The nodes that do not answer. Their servers are shown as down, never as in reserve.
     """
     up = [server for server, row in backend["servers"].items() if row["up"]]
     others = [server for server in backend["servers"] if server not in up]
@@ -141,7 +142,7 @@ def unavailable_nodes(document: Document) -> set[str]:
 
 
 def database_rows(document: Document) -> Iterator[tuple[Cell, ...]]:
-    """Yield the guarantee, addresses and nodes of each database."""
+    """Yield the rows of each database: which failures it survives, its addresses, and its nodes."""
     for name, row in document["databases"].items():
         style = "green" if row["may_fail"] and not row["fenced"] else "bold red"
         yield f"database {name}", Text(row["guarantee"], style=style)
@@ -160,7 +161,7 @@ def database_rows(document: Document) -> Iterator[tuple[Cell, ...]]:
 
 
 def other_rows(document: Document) -> Iterator[tuple[Cell, ...]]:
-    """Yield the rows that services declare."""
+    """Yield the rows that the other services contribute through `Service.status`."""
     for part in (part for service in SERVICES for part in service.status):
         yield from part.rows(document.get(part.part, {}))
 

@@ -47,7 +47,7 @@ def watch(
 def documents_with_changes(
     read_status: Callable[[], Document], every: float, pause: Callable[[float], None] = time.sleep
 ) -> Iterator[Document]:
-    """Yield status documents without end, each with its `changes` since the previous one; None in the first."""
+    """Yield status documents forever. Each has its `changes` since the previous one; in the first, it is None."""
     before: Document | None = None
     while True:
         document = read_status()

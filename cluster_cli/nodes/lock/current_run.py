@@ -17,7 +17,7 @@ Row = dict[str, Any]
 def at_work(answers: Iterable[str]) -> Row | None:
     """Return the run that holds a node's lock, from the nodes' answers to QUESTION; None if there is none.
 
-    It has verb, who, host and pid of its owner, and seconds since it took the lock.
+    The result has the `verb`, `who`, `host` and `pid` of the lock's owner, and the `seconds` since it was taken.
     """
     for answer in answers:
         with suppress(ValueError, KeyError, TypeError):

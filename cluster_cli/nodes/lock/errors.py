@@ -7,7 +7,11 @@ from cluster_cli.base.errors import ClusterError, Exit
 
 
 def lock_taken(taken: Mapping[str, Mapping[str, Any]]) -> ClusterError:
-    """Return the error for nodes that another run has locked. taken: the nodes' replies."""
+    """Return the error for nodes that another run has locked.
+
+    Args:
+        taken: The reply of each locked node, by the node's name. A reply names the owner of the lock.
+    """
     reply = next(iter(taken.values()))
     by = reply["owner"]
     end = f"kill -INT {by.get('pid', 'PROCESS')}"
@@ -22,20 +26,29 @@ def lock_taken(taken: Mapping[str, Mapping[str, Any]]) -> ClusterError:
 
 
 def lock_lost(others: Mapping[str, Mapping[str, Any]]) -> ClusterError:
-    """Return the error for a run that lost its lock. others: the replies of nodes that reported it."""
+    """Return the error for a run that has lost its lock on the nodes.
+
+    Args:
+        others: By node, the replies to a renewal which say that the lock is missing, or that another run holds it.
+            Empty if the lock expired without such a reply.
+    """
     owners = {owner_text(reply["owner"]): name for name, reply in others.items() if "owner" in reply}
     by = next(iter(owners), "")
     return ClusterError(
         "this run lost its lock on the nodes, and was stopped",
         where=f"{by}, on {owners[by]}" if by else "",
-        why="it was not renewed (was this machine suspended or offline?), so another run may have started",
+        why="the lock was not renewed (was this machine suspended or offline?), so another run may have started",
         hint="check `cluster status` for an active run, then run the same command again to continue",
         code=Exit.LOCKED,
     )
 
 
 def lock_not_stored(why: Mapping[str, str]) -> ClusterError:
-    """Return the error for nodes that cannot store a lock. why: their reasons."""
+    """Return the error for nodes that cannot write the lock file.
+
+    Args:
+        why: The error message of each of these nodes, by the node's name.
+    """
     return ClusterError(
         "a node cannot store the lock of this run",
         where=", ".join(why),

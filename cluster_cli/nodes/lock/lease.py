@@ -29,8 +29,12 @@ Reply = Mapping[str, Any]
 class Lease:
     """The locks of one run.
 
-    run: its name; control: id of this machine and account; owner: the user who started it; file: contains the
-    expiry of the lease, in seconds of CLOCK_BOOTTIME. hosts: the nodes that granted it.
+    Attributes:
+        run: The name of the run.
+        control: The ID of this control machine and account, from `control_id`.
+        owner: Who started the run: user, machine, process and command.
+        file: The file that holds the expiry time of the lease, in seconds of CLOCK_BOOTTIME.
+        hosts: The nodes that granted the lock.
     """
 
     run: str
@@ -60,7 +64,10 @@ class Lease:
     def accept(self, hosts: Iterable[Host], replies: Mapping[str, Reply], began: float) -> None:
         """Store the nodes that granted the lock, and start to renew it.
 
-        began: when the nodes were asked. Raises ClusterError (exit 75) if another run holds the lock of a node.
+        Raises ClusterError (exit 75) if another run holds the lock of a node.
+
+        Args:
+            began: The value of `now()` when the nodes were asked.
         """
         self.hosts = tuple(host for host in hosts if replies.get(host.name, {}).get("state") == "held")
         if taken := {name: reply for name, reply in replies.items() if reply["state"] == "taken"}:
@@ -73,7 +80,7 @@ class Lease:
             self.renewals.start()
 
     def extend(self, began: float) -> None:
-        """Store until when the lock is certainly held. began: when the nodes were asked for it."""
+        """Store until when the lock is certainly held. `began` is the time at which the nodes were asked."""
         self.until = began + LEASE_SECONDS
         write(self.file, str(self.until))
 

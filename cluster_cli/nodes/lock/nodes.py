@@ -15,8 +15,12 @@ def call_and_lock(
 ) -> dict[str, Contact]:
     """Contact every node (contact.contact_all), and take or check its lock in the same round trip.
 
-    action: `take`, or `look` for a run that changes nothing. notify(node, text) reports what is being waited for.
     Raises ClusterError (exit 75) if another run holds the lock of a node.
+
+    Args:
+        action: "take" to take the lock, or "look" to only check that it is free, for a run that changes nothing.
+        note: A record to write to the systemd journal of each node.
+        notify: Called with a node and a text that says what the run is waiting for.
     """
     began = now()
     contacts = contact.contact_all(workspace, note, lease.request(action))
@@ -27,7 +31,7 @@ def call_and_lock(
 
 
 def lock_known(workspace: Workspace, lease: Lease, action: str, notify: Notify) -> None:
-    """Take or check the locks of all known nodes, for a run without first contact."""
+    """Take or check the lock on all nodes whose host key is stored, for a run without the first-contact stage."""
     known = workspace.paths.known_hosts
     hosts = [host for host in workspace.inventory.hosts if contact.fingerprints(known, host)]
     began = now()

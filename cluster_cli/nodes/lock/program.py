@@ -27,10 +27,17 @@ def main(request: Row) -> None:
 
 
 def answer(request: Row, place: str = LOCK_FILE) -> Row:
-    """Execute a request and return the reply. Its `state` is held, taken, free, absent or unable.
+    """Execute a request and return the reply.
 
-    action: take, renew, release, look, or end. run: the name of the run; control: id of its machine and account;
-    owner: the user who started it; seconds: duration of the lease, or how long `end` waits.
+    The keys of a request:
+        action: "take", "renew", "release", "look" (only check the lock), or "end" (stop the processes of a run).
+        run: The name of the run.
+        control: The ID of the run's control machine and account.
+        owner: Who started the run.
+        seconds: The duration of the lease. For "end" and "release", how long to wait for the run's processes.
+
+    The `state` of the reply is "held" (by this run), "taken" (by another run), "free", "absent" (the lock to
+    renew is missing) or "unable" (the lock file cannot be used).
     """
     if request["action"] == "end":
         end(request["run"], request["seconds"])
@@ -45,8 +52,9 @@ def answer(request: Row, place: str = LOCK_FILE) -> Row:
 def take(request: Row, file: TextIO, found: Row, now: float) -> Row:
     """Take the lock, unless a run from another machine or account holds it.
 
-    Any other run from the same machine and account has ended, because it held a lock there, too. interrupted:
-    the previous run, if it did not end properly; remaining: its commands that still run here.
+    A lock from the same machine and account can be taken over: its run must have ended, because the control
+    machine has a lock of its own that allows only one run at a time. In the reply, `interrupted` names the
+    previous run if it did not end properly, and `remaining` lists its commands that still run on this node.
     """
     if held_elsewhere(request, found, now):
         return taken(found, now)
@@ -58,8 +66,9 @@ def take(request: Row, file: TextIO, found: Row, now: float) -> Row:
 def renew(request: Row, file: TextIO, found: Row, now: float) -> Row:
     """Extend the lock.
 
-    The lock is missing if the node restarted, or if another run had it meanwhile. again: whether the caller knows
-    that its lease cannot have expired, so that the node must have restarted.
+    The lock is missing if the node restarted, or if another run took and released it meanwhile. A missing lock is
+    taken again only if the request sets `again`. The caller sets it when its lease cannot have expired, which
+    leaves a restart as the only explanation.
     """
     if found and found["run"] != request["run"]:
         return taken(found, now)
@@ -82,7 +91,7 @@ def release(request: Row, file: TextIO, found: Row, now: float) -> Row:
 
 
 def look(request: Row, file: TextIO, found: Row, now: float) -> Row:
-    """Return whether a run from another machine or account holds the lock."""
+    """Check whether a run from another machine or account holds the lock, without taking it."""
     if held_elsewhere(request, found, now):
         return taken(found, now)
     if not found:

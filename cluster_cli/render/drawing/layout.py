@@ -15,7 +15,7 @@ PAD, TITLE = 16, 18  # in the box of a tier: around the cards, and for a title a
 SIDE = 124  # left of the main column, for titles, which edges would cross inside the boxes
 LANE = 68  # between two layers, for the edges and their labels
 CLIENTS_W, VIP_W, PILL_H = 128, 190, 44
-SINGLE_EDGES = 24  # more between two layers are drawn as one
+SINGLE_EDGES = 24  # if two layers have more edges between them, the edges are drawn as one
 
 
 @dataclass(frozen=True)
@@ -44,7 +44,7 @@ class Box:
 
 @dataclass(frozen=True)
 class Layer:
-    """A row of the drawing: pills for clients or virtual addresses, or a box with the cards of a tier."""
+    """A row of the drawing: rounded labels ("pills") for clients or virtual addresses, or a tier of node cards."""
 
     title: str
     box: Box
@@ -60,7 +60,7 @@ class Layer:
 
 @dataclass(frozen=True)
 class Bundle:
-    """The edges between two layers. joined: whether they are drawn as one, because there are too many."""
+    """The edges between two layers. If there are too many, `joined` is set, and they are drawn as one."""
 
     source: Layer
     target: Layer
@@ -75,7 +75,12 @@ class Bundle:
 
 @dataclass(frozen=True)
 class Layout:
-    """The drawing with positions. layers: the main column from top to bottom; aside: services to its right."""
+    """The drawing with the positions of all its parts.
+
+    Attributes:
+        layers: The main column, from top to bottom.
+        aside: The services to the right of the main column.
+    """
 
     width: float
     height: float
@@ -151,7 +156,7 @@ def _columns(count: int) -> int:
 
 
 def _tier(title: str, nodes: tuple[NodeView, ...], corner: Box, columns: int) -> Layer:
-    """Return a box of cards. corner: its position; its height is the space for a title inside."""
+    """Return a box of cards at the position of `corner`. The height of `corner` is reserved for a title."""
     rows = max(math.ceil(len(nodes) / columns), 1)
     x, y = corner.x + PAD, corner.bottom + PAD
     items = {

@@ -28,10 +28,12 @@ HEALTH_SIGNS: dict[str, str] = {
 
 
 def svg(picture: Picture, health: Mapping[str, str] | None = None) -> str:
-    """Return an SVG element with its styles. health: by node or virtual address, if known.
+    """Return an SVG element with its styles.
 
-    A value that is not a Health is a placeholder for one that is filled in later. Then all signs are drawn, each
-    with the class of its Health.
+    Args:
+        health: The health of each node or virtual address, if it is known. A value that is not a Health is a
+            placeholder that is filled in later. For a placeholder, the signs of all states are drawn, each with
+            its own CSS class, so that the style sheet can show the right one.
     """
     layout = place(picture)
     legend = LEGEND if len(picture.sites) > 1 else 0
@@ -128,14 +130,14 @@ def _labels(bundles: Sequence[Bundle]) -> Iterator[str]:
 
 
 def _bundle_text(bundle: Bundle) -> str:
-    """Return the label of a bundle, with the numbers of its ends if its edges are drawn as one."""
+    """Return the label of a bundle. If its edges are drawn as one, add how many sources and targets it has."""
     text = _cut(bundle.label, 60)
     many = f"{len(bundle.source.items)} × {len(bundle.target.items)}" if bundle.joined else ""
     return " · ".join(filter(None, (text, many)))
 
 
 def _label(text: str, full: str, box: Box) -> str:
-    """Return a label with a frame. full: the text of the tooltip."""
+    """Return a framed label that shows `text`, with `full` as its tooltip."""
     words = f"<title>{escape(full)}</title>{escape(text)}"
     return (
         f'<rect class="cg-tag" {_rect(box)} rx="10"/>'

@@ -10,9 +10,12 @@ Health = Literal["ok", "warn", "bad", "unknown"]
 
 @dataclass(frozen=True)
 class NodeView:
-    """A node. roles: its services, the most important first; site: its location; empty if there is only one.
+    """A node in the drawing.
 
-    others: its addresses on other networks, such as `service 10.0.2.11`.
+    Attributes:
+        roles: The node's services, the most important first.
+        site: The node's location; empty if the cluster has only one.
+        others: The node's addresses on other networks, for example `service 10.0.2.11`.
     """
 
     name: str
@@ -24,7 +27,7 @@ class NodeView:
 
 @dataclass(frozen=True)
 class VipView:
-    """A virtual address. prefer: the node that normally holds it; empty if there is none."""
+    """A virtual address. `prefer` is the node that normally holds it, or empty if no node is preferred."""
 
     address: str
     prefer: str = ""
@@ -32,7 +35,7 @@ class VipView:
 
 @dataclass(frozen=True)
 class EdgeView:
-    """A connection between clients, virtual addresses and nodes. label: protocol and port, such as `http 80`."""
+    """A connection between clients, virtual addresses and nodes, with a label such as `http 80`."""
 
     source: str
     target: str
@@ -44,10 +47,13 @@ Tier = tuple[str, tuple[NodeView, ...]]
 
 @dataclass(frozen=True)
 class Picture:
-    """The content of a drawing. tiers: titles (`Web · shop`) and nodes, in the order in which requests pass them.
+    """The content of a drawing.
 
-    Tiers without connections (time, monitoring) are at the side. A node can be in several tiers; its edges are
-    drawn at the first.
+    Tiers without connections, such as time servers and monitoring, are drawn at the side. A node can be in several
+    tiers; its edges are drawn in the first one.
+
+    Attributes:
+        tiers: The title (for example `Web · shop`) and the nodes of each tier, in the order that requests take.
     """
 
     cluster: str
@@ -62,5 +68,5 @@ class Picture:
 
     @property
     def sites(self) -> tuple[str, ...]:
-        """Return the sites by name."""
+        """Return the names of the sites, sorted."""
         return tuple(sorted({node.site for node in self.nodes if node.site}))

@@ -16,10 +16,12 @@ Settings = Mapping[str, str]
 
 
 def add(text: str, node: str, like: str | None, settings: Settings, *, at_end: bool) -> str:
-    """Add a node with these settings. like: a node whose tasks and other settings it gets.
+    """Add a node with these settings.
 
-    at_end: add it at the end of `nodes`, and not after the similar node. Otherwise, a lab would assign other
-    addresses to the nodes behind it.
+    Args:
+        like: An existing node whose services and remaining settings the new node gets.
+        at_end: Whether to add the node at the end of `nodes`, and not after `like`. A lab assigns addresses in the
+            order of `nodes`, so inserting a node would change the addresses of the nodes after it.
     """
     nodes = nodes_in(text)
     end = len(nodes.entries) - 1
@@ -41,12 +43,12 @@ def add(text: str, node: str, like: str | None, settings: Settings, *, at_end: b
 
 
 def lacks(found: Reference, node: str) -> bool:
-    """Return whether a name is one of several, and the node is not among them."""
+    """Return whether a reference is in a list or map of names that does not have the node yet."""
     return not found.single and not any(node in expand(entry.name.word) for entry in found.parent.entries)
 
 
 def add_beside(text: str, found: Reference, node: str) -> str:
-    """Add a node after another one in a list, or in a map with the same value."""
+    """Add a node after a reference to another node. In a map, the new node gets the same value."""
     name, value = found.entry.name, found.entry.value
     if longer := extended(found.word, node):
         return text[: name.start] + written(longer, found.parent) + text[name.end :]
@@ -55,13 +57,13 @@ def add_beside(text: str, found: Reference, node: str) -> str:
 
 
 def extended(word: str, node: str) -> str | None:
-    """Return a range with one more name; None if the name does not continue it, or if it is a single name."""
+    """Return the range `word` extended by the node; None if it is not a range that the node continues."""
     found = as_range([*expand(word), node]) if RANGE.search(word) else []
     return found[0] if len(found) == 1 else None
 
 
 def continues(value: Element, count: int, settings: Settings) -> bool:
-    """Return whether the next node of a range would have these settings. count: number of its nodes."""
+    """Return whether the next node of a range of `count` nodes would have these settings."""
     if value.alias:
         return not settings
     positions = {key: find(value, key) for key in settings}
@@ -92,7 +94,7 @@ def in_order(settings: Settings) -> Settings:
 
 
 def common_settings(text: str, value: Element) -> dict[str, str]:
-    """Return the settings of a node that another one can have, too."""
+    """Return the settings of a node that can be copied to another node."""
     if value.alias:
         return {"<<": text[value.start : value.end]}
     found = {}

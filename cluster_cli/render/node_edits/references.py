@@ -18,10 +18,13 @@ from cluster_cli.topology.shorthand import is_node
 
 @dataclass(frozen=True)
 class Reference:
-    """The name of a node, or a range of names.
+    """A place in the topology that names a node, or a range of nodes.
 
-    path: of the field. positions: the maps and lists around it, each with the number of the entry that leads to
-    it. single: whether it is the value of a field, and not one of several names.
+    Attributes:
+        path: The path of the field.
+        positions: The enclosing maps and lists, outermost first, each with the index of the entry that leads here.
+        word: The name or the range, as it is written.
+        single: Whether the name is the whole value of a field, and not an entry in a list or map of names.
     """
 
     path: FieldPath
@@ -31,12 +34,12 @@ class Reference:
 
     @property
     def parent(self) -> Element:
-        """The map or list that contains it."""
+        """The map or list that contains the reference."""
         return self.positions[-1][0]
 
     @property
     def entry(self) -> Entry:
-        """The entry of the map or list that contains it."""
+        """The entry of the map or list that contains the reference."""
         parent, number = self.positions[-1]
         return parent.entries[number]
 
@@ -51,7 +54,7 @@ def references(text: str, node: str) -> Iterator[Reference]:
 def names_in(
     element: Element, kind: Any, path: FieldPath, positions: tuple[EntryPosition, ...]
 ) -> Iterator[Reference]:
-    """Yield the names of nodes in a value. kind: its type."""
+    """Yield the names of nodes in a value of the type `kind`."""
     content, kind = element.content, without_none(kind)
     if is_node(kind):
         yield Reference(path, positions, content.word, single=isinstance(path[-1], str))
@@ -68,7 +71,7 @@ def names_in(
 def names_in_entry(
     entry: Entry, kind: Any, path: FieldPath, positions: tuple[EntryPosition, ...]
 ) -> Iterator[Reference]:
-    """Yield the names of nodes in an entry. kind: the type of its map or list."""
+    """Yield the names of nodes in an entry of a map or list of the type `kind`."""
     if isinstance(kind, type) and issubclass(kind, Model):
         if inner := field_types(kind).get(str(path[-1])):  # none for keys that begin with x-
             yield from names_in(entry.value, inner, path, positions)
@@ -98,7 +101,7 @@ def nodes_in(text: str) -> Element:
 
 
 def numbers_of(nodes: Element, node: str) -> list[int]:
-    """Return the numbers of the entries of a node in `nodes`: ranges first, its own entry last."""
+    """Return the indexes of the entries in `nodes` that define a node: ranges first, its own entry last."""
     words = [entry.name.word for entry in nodes.entries]
     found = [number for number, word in enumerate(words) if node in expand(word)]
     return sorted(found, key=lambda number: words[number] == node)
@@ -110,7 +113,7 @@ def written(word: str, parent: Element) -> str:
 
 
 def without_name(word: str, name: str) -> list[str]:
-    """Return the names of a range without one, as ranges where possible."""
+    """Return the names of a range except for one name, written as ranges where possible."""
     names = expand(word)
     at = names.index(name)
     return [*as_range(names[:at]), *as_range(names[at + 1 :])]

@@ -9,9 +9,11 @@ KEY = "release"
 
 
 def set_release(text: str, release: str, others: Collection[tuple[str, str]], nodes: Collection[str]) -> str:
-    """Return the text with a release for the whole lab. others: (node, release) of nodes with another one.
+    """Return the text with a release for the whole lab.
 
-    nodes: those that need no setting of their own any more.
+    Args:
+        others: The (node, release) pairs of the nodes that keep a different release.
+        nodes: The nodes whose own `release` is removed, because it now equals that of the lab.
     """
     for node, own in others:
         text = set_value(text, node, KEY, own)

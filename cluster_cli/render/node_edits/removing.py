@@ -24,7 +24,7 @@ from cluster_cli.topology.problems import label
 from cluster_cli.topology.ranges import RANGE, add_to_address, as_range, expand
 from cluster_cli.topology.shorthand import COUNTED
 
-FOR_SOME_NODES = (("firewall", "open"), ("system", "repositories"))  # without `nodes`, they are for all nodes
+FOR_SOME_NODES = (("firewall", "open"), ("system", "repositories"))  # an entry without `nodes` is for all nodes
 ALL_IF_EMPTY = ("networks",)  # sections in which an empty list of nodes means all nodes
 Scalars = list[tuple[str, Element]]
 
@@ -45,7 +45,9 @@ def remove(text: str, node: str) -> str:
 def remove_services(text: str, node: str, databases: tuple[str, ...]) -> str:
     """Remove a node from all services, but not from `nodes`.
 
-    databases: those whose data it has. It becomes a spare of them, so that `cluster up` stops its server.
+    Args:
+        databases: The databases whose data the node has. It becomes a spare node of each, so that `cluster up`
+            stops its database server.
     """
     text = remove_references(text, node, except_in="spares")
     for name in databases:
@@ -54,9 +56,9 @@ def remove_services(text: str, node: str, databases: tuple[str, ...]) -> str:
 
 
 def remove_references(text: str, node: str, *, except_in: str = "") -> str:
-    """Remove all references to a node. except_in: the name of lists that keep it.
+    """Remove all references to a node, except for those in lists with the field name `except_in`.
 
-    Raises ClusterError if a list would become empty that must have a node.
+    Raises ClusterError if a list that needs at least one node would become empty.
     """
 
     def found() -> list[Reference]:
@@ -84,7 +86,10 @@ def remove_references(text: str, node: str, *, except_in: str = "") -> str:
 
 
 def positions_to_delete(found: Reference) -> tuple[EntryPosition, ...]:
-    """Return the positions that lead to the entry to delete with a name; none if the name must stay."""
+    """Return the positions that lead to the entry to delete in order to remove a reference.
+
+    The result is empty if the reference cannot be removed, because its list must keep a node.
+    """
     if found.single:
         return found.positions[:-1] if found.path[-1] == "node" else found.positions  # a server of a backend
     if len(found.parent.entries) > 1:
@@ -118,7 +123,7 @@ def add_spare(text: str, database: str, node: str) -> str:
 
 
 def part_of_range(text: str, nodes: Element, number: int, word: str) -> str:
-    """Return the entry in `nodes` for a part of a range. word: the part, a range or a name."""
+    """Return the entry in `nodes` for a part of a range. The part, `word`, is a smaller range or a single name."""
     entry = nodes.entries[number]
     names, part = expand(entry.name.word), expand(word)
     first, start = names.index(part[0]), entry.value.start

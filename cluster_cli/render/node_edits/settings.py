@@ -21,7 +21,12 @@ def set_value(text: str, node: str, key: str, value: str) -> str:
 
 
 def set_ssh(text: str, node: str, values: Mapping[str, str], changed: Mapping[str, str]) -> str:
-    """Change SSH settings of one node. values: all that it has now, because some can come from an anchor."""
+    """Change SSH settings of one node.
+
+    Args:
+        values: All current SSH settings of the node. Some may come from a YAML anchor, and must then be copied.
+        changed: The settings to change.
+    """
     nodes = nodes_in(text)
     entry = nodes.entries[numbers_of(nodes, node)[-1]]
     settings = entry.value.entries if entry.name.word == node else ()
@@ -35,7 +40,7 @@ def set_ssh(text: str, node: str, values: Mapping[str, str], changed: Mapping[st
 
 
 def remove_value(text: str, node: str, key: str) -> str:
-    """Remove a value from the entry of a node, and an entry that had only this value beside a range."""
+    """Remove a setting from a node's own entry. If that empties it and a range defines the node, delete it."""
     nodes = nodes_in(text)
     numbers = numbers_of(nodes, node)
     entry = nodes.entries[numbers[-1]]

@@ -14,10 +14,13 @@ MERGE = "<<"
 
 @dataclass(frozen=True, eq=False)
 class Element:
-    """A value of the text, at text[start:end].
+    """A YAML value, located at text[start:end].
 
-    word: the content of a scalar. entries: those of a map or a list. flow: whether it is written in brackets.
-    alias: the value that this one refers to.
+    Attributes:
+        word: The content of a scalar.
+        entries: The entries of a map or a list.
+        flow: Whether the map or list is written in flow style, in brackets.
+        alias: Only for an alias: the value that it refers to.
     """
 
     start: int
@@ -36,7 +39,7 @@ class Element:
 
 @dataclass(frozen=True, eq=False)
 class Entry:
-    """An entry of a map, or of a list, which has no key."""
+    """An entry of a map or a list. In a list, `key` is None."""
 
     key: Element | None
     value: Element
@@ -67,7 +70,7 @@ class Reader:
         start, end = event.start_mark.index, event.end_mark.index
         if isinstance(event, AliasEvent):
             return Element(start, end, alias=self.anchors[event.anchor])
-        if isinstance(event, ScalarEvent):  # the end of a block of text can be behind empty lines
+        if isinstance(event, ScalarEvent):  # the parser may count trailing empty lines as part of a block scalar
             found = Element(start, start + len(self.text[start:end].rstrip()), word=str(event.value))
         else:
             found = self.collection(event)
@@ -109,7 +112,7 @@ def find(element: Element, key: str) -> EntryPosition | None:
 
 
 def without(text: str, parent: Element, number: int) -> str:
-    """Return the text without an entry of a map or list, which must have others."""
+    """Return the text without one entry of a map or list. It must not be the only entry."""
     entry, others = parent.entries[number], parent.entries[number + 1 :]
     start, end = entry.name.start, entry.value.end
     line = text.rfind("\n", 0, start) + 1

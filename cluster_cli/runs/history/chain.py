@@ -26,9 +26,12 @@ FILE_NAME = "history.jsonl"
 
 @dataclass(frozen=True)
 class Head:
-    """The end of a chain. The nodes store it, so that a shortened chain is detected.
+    """The newest record of a chain. The nodes store it, so that records removed from the end are detected.
 
-    chain: the first characters of the first line's digest, which identify the chain.
+    Attributes:
+        chain: The ID of the chain: the first characters of the digest of its first line.
+        n: The number of the record.
+        digest: The SHA-256 of the record.
     """
 
     chain: str

@@ -10,7 +10,11 @@ from cluster_cli.runs.history.chain import Head, Line
 
 @dataclass(frozen=True)
 class Fault:
-    """A record that does not match. n: its number, 0 for a fault that concerns no single record."""
+    """A record that fails the check.
+
+    Attributes:
+        n: The number of the record; 0 if the fault concerns no single record.
+    """
 
     n: int
     run: str
@@ -19,7 +23,13 @@ class Fault:
 
 @dataclass(frozen=True)
 class Verdict:
-    """The result of a check. fault: the first record that does not match; unfinished: runs without an end."""
+    """The result of checking the history.
+
+    Attributes:
+        head: The digest of the newest record.
+        fault: The first record that fails the check; None if all pass.
+        unfinished: The runs that started, but have no record of their end.
+    """
 
     records: int
     head: str
@@ -28,7 +38,11 @@ class Verdict:
 
 
 def check(state: Path, node_heads: Mapping[str, Iterable[Head]] | None = None) -> Verdict:
-    """Check the history in a state directory. node_heads: the heads in the journals of the nodes."""
+    """Check the history in a state directory.
+
+    Args:
+        node_heads: For each node, the heads of the chain that were written to its systemd journal.
+    """
     lines = chain.read(chain.history_path(state))
     records = [record for line in lines if (record := chain.parsed(line))]
     faults = (*broken_links(lines), *changed_runs(state, records), *missing_heads(lines, node_heads or {}))
@@ -42,7 +56,7 @@ def check(state: Path, node_heads: Mapping[str, Iterable[Head]] | None = None) -
 
 
 def broken_links(lines: list[bytes]) -> Iterator[Fault]:
-    """Yield the first line that does not follow from the previous one."""
+    """Yield a fault for the first line that is invalid, has the wrong number, or has the wrong previous digest."""
     before = ""
     for n, line in enumerate(lines, 1):
         record = chain.parsed(line)
@@ -77,7 +91,7 @@ def changed_runs(state: Path, records: list[Line]) -> Iterator[Fault]:
 
 
 def missing_heads(lines: list[bytes], node_heads: Mapping[str, Iterable[Head]]) -> Iterator[Fault]:
-    """Yield heads on the nodes that are not in the chain: it was shortened or replaced."""
+    """Yield a fault for each head on a node that is not in the chain, which was then shortened or rewritten."""
     name = chain.chain_id(lines)
     for node, heads in node_heads.items():
         for head in heads:

@@ -67,7 +67,7 @@ class Journal:
                 self._write(t, _record(event, self._now))
 
     def _close_tasks(self, t: float, event: Event) -> None:
-        """Write the summaries of tasks that ended: with the next task or the end of the stage, or of the run."""
+        """Write the summary of a task when the next task starts, or when its stage or the run ends."""
         if isinstance(event, TaskStarted | StageEnded):
             over = [event.stage] if event.stage in self._tasks else []
         else:
@@ -118,7 +118,7 @@ def _is_quiet(event: Event) -> bool:
 
 
 def _record(event: Event, now: Callable[[], datetime]) -> Record:
-    """Return the event as a dictionary for JSON. Results have no empty fields, and shortened texts."""
+    """Return the event as a dictionary for JSON. In task results, empty fields are omitted and long texts cut."""
     record: Record = {"type": type(event).__name__, **asdict(event)}
     if isinstance(event, RunStarted):
         record["started"] = now().isoformat(timespec="seconds")

@@ -12,8 +12,8 @@ from cluster_cli.runs.history import past_runs
 from cluster_cli.services.monitoring.last_runs import RUNS as PLACE
 
 SECONDS, CONNECT_SECONDS = 8, 3
-# Merges them with the runs on the node, which may be from other control machines, and keeps the newest. Does
-# nothing if no program reads them.
+# The program for a node. It merges the new runs with those on the node, which may be from other control machines,
+# and keeps the newest. It does nothing if the program that reads the runs is not installed.
 KEEP = """
 import json, os
 place, reader, new, kept = json.loads({given!r})
@@ -30,16 +30,16 @@ if os.path.exists(reader):
         os.fsync(file.fileno())
     os.rename(place + ".new", place)
 """
-READER = "/etc/cluster/metrics.json"  # settings of the program that reads it; missing after `down`
+READER = "/etc/cluster/metrics.json"  # the settings of the program that reads the runs; missing after `down`
 ABOUT = ("database", "drill", "target")  # arguments that name what a run was about
 Row = dict[str, Any]
 
 
 def store_on_nodes(workspace: Workspace) -> dict[str, str]:
-    """Store the last runs on every monitoring node after a run. Return the reason of failures by node.
+    """Store the last runs on every monitoring node after a run. Return the reason for each node where that failed.
 
-    It writes several runs, because a node may have missed some. Unknown nodes are skipped. It raises no errors, so
-    that the run does not fail.
+    Several runs are written, because a node may have missed some. Nodes without a stored host key are skipped. The
+    function never raises an error, so that it cannot make the run fail.
     """
     try:
         known = workspace.paths.known_hosts
@@ -68,7 +68,7 @@ def why(answer: ssh.Answer) -> str:
 
 
 def last_runs(state: Path) -> list[Row]:
-    """Return the latest runs in a state directory. Of the arguments, only what a run was about is included."""
+    """Return the latest runs in a state directory, without their arguments except for the one in ABOUT."""
     started = past_runs.records(state, "started")
     # Commands without stages have no directory.
     rows = [row for row in past_runs.rows(state, 2 * RECENT_RUNS) if row["kept"]]

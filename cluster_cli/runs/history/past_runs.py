@@ -13,15 +13,19 @@ from cluster_cli.runs.history.chain import Head, Line
 from cluster_cli.runs.history.journal import Record, read
 from cluster_cli.runs.report.checks import verification
 
-HEARD = f"journalctl -q -o cat --no-pager -t {NOTES} _UID=0"
+READ_HEADS = f"journalctl -q -o cat --no-pager -t {NOTES} _UID=0"
 
 
 @dataclass(frozen=True)
 class PastRun:
-    """A run. code and seconds are None if it did not end (killed, or still running).
+    """A past run. `code` and `seconds` are None if it did not end, because it was killed or is still running.
 
-    recorded: whether it is in the history; kept: whether its directory exists. login: the user who logged in
-    before sudo; from_address, terminal: the origin of that session.
+    Attributes:
+        login: The user who logged in, before sudo or su.
+        from_address: The client address of that user's SSH session.
+        terminal: The terminal of that session.
+        recorded: Whether the run has a record in the history.
+        kept: Whether the run's directory still exists.
     """
 
     run: str
@@ -87,10 +91,10 @@ def past_run(name: str, folder: rundir.RunDir | None, start: Line, ended: Line) 
 
 
 def heads_on_nodes(hosts: Iterable[Host]) -> tuple[dict[str, list[Head]], dict[str, str]]:
-    """Return by node the heads in its journal, and the error of each unreachable node."""
-    answers = collect_all((host, {"heard": HEARD}) for host in hosts)
-    found = {name: list(heads(row["heard"].stdout)) for name, row in answers.items() if row["heard"].rc != 255}
-    unreachable = {name: row["heard"].stderr.strip() for name, row in answers.items() if row["heard"].rc == 255}
+    """Return the heads of the history in each node's systemd journal, and the error of each unreachable node."""
+    answers = collect_all((host, {"heads": READ_HEADS}) for host in hosts)
+    found = {name: list(heads(row["heads"].stdout)) for name, row in answers.items() if row["heads"].rc != 255}
+    unreachable = {name: row["heads"].stderr.strip() for name, row in answers.items() if row["heads"].rc == 255}
     return found, unreachable
 
 

@@ -12,7 +12,7 @@ from typing import Any
 
 STAMP = "%Y%m%dT%H%M%SZ"
 _VERB = re.compile(r"[a-z][a-z0-9-]*")
-# Only old histories have names with a space in the verb.
+# Runs of earlier versions can have a space in the verb.
 _NAME = re.compile(r"(?P<stamp>\d{8}T\d{6}Z)-(?P<verb>[a-z][a-z0-9 -]*)-(?P<hex>[0-9a-f]{6})")
 
 
@@ -29,17 +29,17 @@ class RunDir:
 
     @property
     def verb(self) -> str:
-        """The command that created it."""
+        """The command that started the run."""
         return _NAME.fullmatch(self.name)["verb"]  # type: ignore[index]  # only made from matching names
 
     @property
     def started(self) -> datetime:
-        """When it was created (UTC, whole seconds)."""
+        """When the run started (UTC, whole seconds)."""
         return datetime.strptime(self.name.split("-", 1)[0], STAMP).replace(tzinfo=UTC)
 
     @property
     def journal(self) -> Path:
-        """The path of its journal."""
+        """The path of the run's journal."""
         return self.path / "journal.jsonl"
 
     def facts(self) -> dict[str, Any]:
@@ -79,12 +79,12 @@ def newest_first(state: Path) -> list[RunDir]:
 
 
 def latest(state: Path, verb: str | None = None) -> RunDir | None:
-    """Return the latest run (of a verb), or None."""
+    """Return the latest run, or the latest run of the command `verb`; None if there is none."""
     return next((run for run in newest_first(state) if verb in (None, run.verb)), None)
 
 
 def outdated(state: Path, *, days: int, keep: int, now: datetime | None = None) -> list[RunDir]:
-    """Return runs older than `days`, without the latest `keep`."""
+    """Return the runs that are older than `days`, except that the latest `keep` runs are never returned."""
     oldest = (now or datetime.now(UTC)) - timedelta(days=days)
     return [run for run in newest_first(state)[max(keep, 0) :] if run.started < oldest]
 

@@ -15,7 +15,12 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True)
 class ReceiptRow:
-    """A line of the receipt. seconds: wall time; share: of the whole run, 0 to 1."""
+    """A row of the receipt, which is the table of where the time of a run went.
+
+    Attributes:
+        seconds: The wall time of the stage or task.
+        share: Its fraction of the whole run, from 0 to 1.
+    """
 
     kind: Literal["stage", "task"]
     stage: str
@@ -25,9 +30,9 @@ class ReceiptRow:
 
 
 def duration_text(seconds: float) -> str:
-    """Return a duration in words: `0.4 s`, `38.2 s`, `3 min 07 s`, `2 h 05 min`.
+    """Return a duration as text, for example `0.4 s`, `38.2 s`, `3 min 07 s` or `2 h 05 min`.
 
-    >>> spell(187)
+    >>> duration_text(187)
     '3 min 07 s'
     """
     if round(seconds, 1) < 60:
@@ -39,12 +44,12 @@ def duration_text(seconds: float) -> str:
 
 
 def stage_seconds(records: Iterable[Record]) -> dict[str, float]:
-    """Return the wall seconds of each stage, in the order of their ends."""
+    """Return the wall time of each stage in seconds, in the order in which the stages ended."""
     return {r["stage"]: float(r["seconds"]) for r in records if r["type"] == "StageEnded"}
 
 
 def task_seconds(records: Iterable[Record]) -> dict[tuple[str, str], float]:
-    """Return the wall seconds by (stage, `role : task`), longest first. Repeated tasks are summed up."""
+    """Return the wall time in seconds by (stage, `role : task`), longest first. Repeated tasks are added up."""
     sums: dict[tuple[str, str], float] = defaultdict(float)
     for r in records:
         if r["type"] == "TaskSummary":
@@ -91,7 +96,7 @@ def _task_name(row: ReceiptRow) -> str:
 
 
 def estimate(runs: Iterable[Iterable[Record]]) -> dict[str, float]:
-    """Return the stage seconds of the last successful `up`. runs: the journals, newest first."""
+    """Return the seconds per stage of the last successful `up`, given the journals of past runs, newest first."""
     for run in runs:
         records = list(run)
         started = next((r for r in records if r["type"] == "RunStarted"), {})
@@ -102,6 +107,6 @@ def estimate(runs: Iterable[Iterable[Record]]) -> dict[str, float]:
 
 
 def _whole(records: Sequence[Record], stages: dict[str, float]) -> float:
-    """Return the wall seconds of the run, or of its stages if it did not end."""
+    """Return the wall time of the run in seconds, or the sum of its stages if it did not end."""
     ended = [float(r["seconds"]) for r in records if r["type"] == "RunEnded"]
     return ended[-1] if ended else sum(stages.values())

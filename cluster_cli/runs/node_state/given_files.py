@@ -1,7 +1,8 @@
 """Fingerprints of files and directories on this machine that roles and playbooks copy to nodes.
 
-They have no content, so that thousands of files take little time. The change time (ctime) cannot be set, so every
-new content is detected. Links are followed, as Ansible does.
+A fingerprint is computed from metadata and not from content, so that thousands of files take little time. Every
+write updates the change time (ctime), which programs cannot set, so no change of content is missed. Symbolic links
+are followed, as Ansible does.
 """
 
 import hashlib
@@ -13,13 +14,15 @@ from stat import S_ISDIR
 from cluster_cli.topology.files import exists, resolve_path
 from cluster_cli.topology.model import Topology
 
-MOST = 200_000  # files and directories that are compared; with more, each run regards them as changed
+MOST = 200_000  # a tree with more files and directories is not compared: every run regards it as changed
 
 
 class GivenFiles:
     """The files that variables name. Each path is read once, for all nodes.
 
-    folders: the directories on this machine whose content matters. Others may be paths on nodes.
+    Args:
+        folders: A directory gets a fingerprint only if it is in one of these folders. Other directories that
+            variables name may be paths on the nodes.
     """
 
     def __init__(self, folders: Collection[Path]) -> None:
@@ -28,7 +31,7 @@ class GivenFiles:
 
     @classmethod
     def of(cls, topology: Topology, path: Path) -> "GivenFiles":
-        """Return the files that a topology can name. path: the topology file."""
+        """Return the files that a topology can name, given the path of the topology file."""
         sites = (resolve_path(path, web.site) for web in topology.web.values() if web.site)
         return cls([path.parent, *sites])
 
@@ -53,7 +56,8 @@ class GivenFiles:
 def fingerprint(path: Path, without: Collection[str] = ()) -> str:
     """Return a text that differs after each change of a file, or of anything in a directory.
 
-    without: names or paths in the directory that do not count.
+    Args:
+        without: The names or paths in the directory to ignore.
     """
     found, count, visited, waiting = hashlib.sha256(), 0, set[tuple[int, int]](), [str(path)]
     while waiting:

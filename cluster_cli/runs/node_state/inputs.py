@@ -12,7 +12,7 @@ from cluster_cli.base.paths import PACKAGE, shipped
 from cluster_cli.contract.host import Host
 from cluster_cli.runs.node_state.given_files import GivenFiles
 
-ALWAYS = {"cluster_name", "ansible_user", "ansible_become"}  # plugins read these, so roles do not name them
+ALWAYS = {"cluster_name", "ansible_user", "ansible_become"}  # inputs of every role, because plugins read them
 NOTHING: Mapping[str, str] = {}
 SECRETS = "cluster_secrets"  # has only the path of the secrets; their content is hashed separately
 
@@ -22,8 +22,10 @@ def role_digests(
 ) -> dict[str, str]:
     """Return the digest of each role of a node.
 
-    secrets: all secrets of the cluster as plain text; files: those of the user; shared: the digests of variables
-    that have the same value on all nodes.
+    Args:
+        secrets: All secrets of the cluster, as plain text.
+        files: The user's files that variables can name.
+        shared: The digests of the variables that have the same value on all nodes.
     """
     own = {name: value for name, value in host.vars.items() if name not in shared}
     known = {**shared, **variable_digests(own, files)}
@@ -31,7 +33,11 @@ def role_digests(
 
 
 def role_digest(role: str, variables: Mapping[str, str], secrets: bytes) -> str:
-    """Return the digest of everything that the result of a role depends on. variables: their digests."""
+    """Return the digest of everything that the result of a role depends on.
+
+    Args:
+        variables: The digest of each variable of the node, by name.
+    """
     names = words_of(role)
     used = {name: digest for name, digest in variables.items() if name in names}
     found = hashlib.sha256(program_digest())

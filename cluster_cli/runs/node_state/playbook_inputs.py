@@ -19,7 +19,7 @@ from cluster_cli.topology.playbook_files import CLUSTERS, content, is_large, use
 GROUPS = "group_names"  # as Ansible calls them
 OTHERS = {b"hostvars", b"groups"}  # with one of these, a playbook can use the variables of all nodes
 IGNORED = (".git", "__pycache__")
-SECRET_LOOKUP = b"cluster"  # in the name of the collection with the lookup
+SECRET_LOOKUP = b"cluster"  # a playbook with this word may use the secret lookup of the collection cluster.core
 
 
 def playbook_digests(
@@ -27,7 +27,9 @@ def playbook_digests(
 ) -> dict[str, dict[str, str]]:
     """Return the digest of each playbook, by node.
 
-    secrets: all secrets of the cluster as plain text; given: the files that variables can name.
+    Args:
+        secrets: All secrets of the cluster, as plain text.
+        given: The user's files that variables can name.
     """
     path, playbooks = workspace.paths.topology, workspace.topology.playbooks
     found: dict[str, dict[str, str]] = {host.name: {} for host in inventory.hosts}
@@ -49,10 +51,13 @@ def playbook_digests(
 
 
 def other_files(playbook: Path, files: Sequence[Path], topology: Path) -> str:
-    """Return a text that differs after a change of other files that a playbook can copy.
+    """Return a fingerprint of the files that a playbook can copy, other than those whose content is compared.
 
-    These are all files in its directory, and paths that it names elsewhere. If it names a path that cannot be
-    known, the text always differs. files: those whose content is compared.
+    It covers all files in the playbook's directory, and the paths elsewhere that the playbook names. If the
+    playbook computes a path that cannot be determined, the fingerprint is random, so the playbook always runs.
+
+    Args:
+        files: The files whose content is compared.
     """
     read = [file for file in files if not is_large(file)]
     known = [*read, topology, *(topology.parent / name for name in CLUSTERS)]
@@ -67,6 +72,6 @@ def other_files(playbook: Path, files: Sequence[Path], topology: Path) -> str:
 
 
 def facts(host: Host, given: GivenFiles) -> dict[str, str]:
-    """Return the groups of a node and the digests of its variables, without those of the control machine."""
+    """Return a node's groups and the digests of its variables, except those specific to the control machine."""
     variables = {key: value for key, value in host.vars.items() if not key.startswith(("ansible_", SECRETS))}
     return {GROUPS: " ".join(host.groups), **variable_digests(variables, given)}

@@ -9,7 +9,7 @@ from pathlib import Path
 
 from cluster_cli.topology.playbook_files import PLAYBOOK_DIR
 
-# Where Ansible looks for files, from the directory of a task file.
+# Where Ansible looks for files, relative to the directory of a task file.
 ROLE_FOLDERS = ("", "files", "templates", "../files", "../templates", "..")
 # The value of `src` and of loops over files: quoted, after a colon, or after an equals sign.
 SOURCE = re.compile(
@@ -45,7 +45,10 @@ def paths_outside(file: Path, text: str, playbook: Path) -> Iterator[Path | None
 
 
 def known_part(name: str) -> str | None:
-    """Return a path, or the directory before an expression or a pattern in it; None if that is unknown."""
+    """Return the constant part of a path: all of it, or the directory before its first template or wildcard.
+
+    Return None if not even a directory is known.
+    """
     known = re.split(r"\{[{%]|[*?\[]", name)[0]
     if known == name:
         return name.split(" #")[0].strip() or None

@@ -9,7 +9,7 @@ packages   time of the last change by dpkg
 firewall   loaded rules of the cluster's table
 kernel     values of all configured settings
 addresses  hostname, interfaces, addresses and routes, without virtual IPs
-databases  settings, accounts, schemas and members of database servers; copies and backup repositories
+databases  settings, accounts, schemas and members of database servers; standby copies and backup repositories
 
 If any kind differs, all roles are applied, even if no role caused the difference. If only `databases` differs,
 only the roles of databases are applied.
@@ -56,7 +56,7 @@ Row = dict[str, Any]
 
 
 def main(request: Row) -> None:
-    """Print the state and the record of the last successful run. With `roles`, write that record."""
+    """Print the state and the record of the last successful run. If the request has `roles`, write that record."""
     if "roles" in request:
         remember(request)
         return
@@ -66,9 +66,8 @@ def main(request: Row) -> None:
 def remember(request: Row) -> None:
     """Write the record of a successful run.
 
-    There is no record if a file was changed during the run, or if a service that a role started is not running.
-
-    at: when all roles were last applied; 0 for now.
+    No record is written if a file differs from what a role wrote, or if a service that a role started is not
+    running. The request's `at` is the time when all roles were last applied; 0 means now.
     """
     shutil.rmtree(PREVIOUS, ignore_errors=True)
     RECORD.unlink(missing_ok=True)
@@ -80,7 +79,11 @@ def remember(request: Row) -> None:
 
 
 def state(request: Row) -> dict[str, str]:
-    """Return the digests. trees: additional directories; virtual: virtual IPs, which may move."""
+    """Return the digest of each kind of state.
+
+    In the request, `trees` lists further directories to cover, and `virtual` lists the virtual IPs, which are
+    ignored because they move between nodes.
+    """
     ledger = document(FOLDER / "ledger.json")
     return {
         "files": digest([*files({*TREES, *homes(), *request["trees"]}), *elsewhere(ledger)]),
@@ -126,7 +129,7 @@ def files(trees: Iterable[str]) -> Iterator[object]:
 
 
 def described(path: str) -> object:
-    """Return a file's attributes. Its change time (ctime) cannot be set, so every new content is detected."""
+    """Return a file's attributes. They include the change time (ctime), which changes with every write."""
     try:
         info = os.lstat(path)
     except FileNotFoundError:
@@ -142,7 +145,11 @@ def homes() -> list[str]:
 
 
 def elsewhere(ledger: Row) -> Iterator[object]:
-    """Yield a row for each file that a role wrote outside of the usual directories."""
+    """Yield a row for each file that a role wrote outside of TREES.
+
+    Args:
+        ledger: The content of ledger.json, in which the roles record the files and services that they changed.
+    """
     written = {
         *ledger.get("created", []),
         *ledger.get("replaced", []),
@@ -207,7 +214,7 @@ def databases() -> Iterator[object]:
     for path in sorted(SERVERS.glob("*.sock")):
         if path.name != "mysqlx.sock":  # it uses another protocol
             options = ["--connect-timeout=5", f"--socket={path}", "--force", "--vertical"]
-            said = output(*client, *options, f"--execute={DATABASES}")  # no server supports all statements
+            said = output(*client, *options, f"--execute={DATABASES}")  # --force skips unsupported statements
             yield [path.name, [line.strip() for line in said.splitlines() if COMPARED_LINE.fullmatch(line)]]
 
 

@@ -10,19 +10,21 @@ from cluster_cli.render.stages import STAGES
 from cluster_cli.topology.databases import Database
 
 RECORD_SECONDS = 86400  # roles must be applied once a day, to renew certificates and detect updates
-# Other roles depend on the results of these. If one of them is applied, all roles of the node are.
+# Other roles depend on the results of these roles. If one of them is applied, all roles of the node are applied.
 SHARED = ("base", "network", "ssh_trust", "firewall", "hardening", "access", "ntp", "certificates", "audit")
 DATABASE = frozenset(role for stage in STAGES if stage.name == "database" for role in stage.roles)
-# These roles restore the state of kind `databases`.
+# The roles that are applied again if the state of the kind `databases` has changed (see program.py).
 WITH_DATA = DATABASE.union(*(stage.roles for stage in STAGES if stage.name in ("backup", "standby")))
 
 
 @dataclass(frozen=True)
 class Known:
-    """What is still valid on a node.
+    """The results of earlier runs that are still valid on a node.
 
-    valid: the roles with a valid result, with the digest of their inputs. at: when all roles were last applied, by
-    the node's clock; 0 for never. why: why nothing is valid.
+    Attributes:
+        valid: The roles whose result is still valid, each with the digest of its inputs.
+        at: When all roles were last applied, by the node's clock; 0 for never.
+        why: If no result is valid, the reason.
     """
 
     valid: Mapping[str, str]
@@ -34,7 +36,7 @@ NOTHING_KNOWN = Known({})
 
 
 def known(answer: Mapping[str, Any]) -> Known:
-    """Return what is still valid on a node. answer: the output of program.py."""
+    """Return the results that are still valid on a node, from the output of program.py."""
     record, state = answer["record"], answer["state"]
     if not record:
         return Known({}, why="no successful run is recorded")
@@ -60,7 +62,7 @@ def needed(host: Host, inputs: Mapping[str, str], known: Known) -> tuple[str, ..
 def with_members(
     roles: Mapping[str, tuple[str, ...]], hosts: Iterable[Host], databases: Iterable[Database]
 ) -> dict[str, tuple[str, ...]]:
-    """Return the roles to apply by node. If one node of a database needs its roles, all its nodes get them."""
+    """Return the roles to apply by node. If one node of a database needs a database role, all its nodes do."""
     needing = [
         each for each in databases if any(DATABASE.intersection(roles.get(node, ())) for node in each.nodes)
     ]

@@ -29,9 +29,12 @@ PAGES = "/srv/www"  # directory of web sites, written by role web
 
 @dataclass(frozen=True)
 class Work:
-    """The roles that a run applies on each node, and the valid results of the others.
+    """The roles that a run applies on each node, and the results that are still valid for the other roles.
 
-    inventory: each node is only in the groups of these roles; inputs: the digests of all roles, by node.
+    Attributes:
+        inventory: The inventory in which each node is only in the groups of the roles to apply.
+        inputs: The digest of the inputs of every role, by node and role.
+        known: The results that are still valid, by node.
     """
 
     inventory: Inventory
@@ -45,7 +48,7 @@ class Work:
 
 
 def request(topology: Topology, node: str, **more: object) -> str:
-    """Return the argument for program.py: to print the state of a node, or with `roles` to record it."""
+    """Return the argument that makes program.py print the state of a node, or record it if `roles` is given."""
     virtual = [str(each.address) for balancer in topology.load_balancers.values() for each in balancer.virtual_ips]
     trees = [PAGES] if any(node in web.nodes for web in topology.web.values()) else []
     return json.dumps({"virtual": virtual, "trees": trees, **more})
@@ -54,7 +57,9 @@ def request(topology: Topology, node: str, **more: object) -> str:
 def work_of(run: Run, inventory: Inventory, states: Mapping[str, Any], *, full: bool = False) -> Work:
     """Compare the inputs of all roles, and the state of the nodes, with the last successful run.
 
-    states: the answers of the nodes by name. full: apply every role anyway.
+    Args:
+        states: The output of program.py, by node.
+        full: Whether to apply every role, even if nothing has changed.
     """
     paths = run.workspace.paths
     secrets = Secrets.open(paths.secrets, paths.name).plain()
@@ -78,7 +83,7 @@ def skip(run: Run, stages: Sequence[Stage]) -> None:
 
 
 def record(run: Run, work: Work, stages: Sequence[Stage], nodes: Collection[str], *, changed: bool) -> None:
-    """Store on the nodes which roles were applied successfully. stages: the stages of the run."""
+    """Store on the nodes which roles were applied successfully by a run with these stages."""
     applied = {role for stage in stages for role in stage.roles}
     hosts = [host for host in work.inventory.hosts if host.name in nodes]
     due = {host.name: host for host in hosts if changed or host.groups}

@@ -25,9 +25,13 @@ def for_stderr(
 ) -> AbstractContextManager[Listener]:
     """Return the listener for standard error, as a context manager.
 
-    estimate: seconds per stage of a past run. stage_nodes: nodes of each stage, to show what the first task waits
-    for. plain: lines even on a terminal. detail: "verbose" for lines with every change, "quiet" for only the
-    result. Unusual terminals never cause an error.
+    A terminal with missing or unknown capabilities gets plain lines, and never causes an error.
+
+    Args:
+        estimate: The seconds that each stage took in a past run.
+        stage_nodes: The nodes of each stage, used to show which nodes its first task is waiting for.
+        plain: Whether to write plain lines even on a terminal.
+        detail: "verbose" writes a line for every change; "quiet" writes only the result.
     """
     board = Board(estimate or {}, stage_nodes or {})
     stream = sys.stderr or io.StringIO()  # None if the caller closed it

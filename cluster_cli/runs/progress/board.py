@@ -1,4 +1,4 @@
-"""The current state of a run, computed from its events. Times are passed in."""
+"""The current state of a run, computed from its events. This module reads no clock: callers pass the time."""
 
 from collections import Counter
 from collections.abc import Mapping, Sequence
@@ -33,7 +33,7 @@ ENDINGS = {
 
 @dataclass(frozen=True)
 class Failure:
-    """A failure. what: the task or test; message: its error."""
+    """A failure of the task or test `what` on a node, with its error message."""
 
     node: str
     what: str
@@ -43,7 +43,7 @@ class Failure:
 
 @dataclass
 class Stage:
-    """The state of a stage. began: seconds since the start of the run."""
+    """The state of a stage. `began` is in seconds since the start of the run."""
 
     name: str
     title: str = ""
@@ -60,13 +60,18 @@ class Stage:
     tests: Counter[str] = field(default_factory=Counter)
 
     def elapsed(self, now: float) -> float:
-        """Return the wall seconds so far."""
+        """Return how many seconds the stage has run so far."""
         return now - self.began if self.state == "running" else self.seconds
 
 
 @dataclass
 class Board:
-    """The state of a run. stage_nodes: nodes of each stage, if known; estimate: seconds per stage."""
+    """The state of a run.
+
+    Attributes:
+        estimate: The expected seconds of each stage.
+        stage_nodes: The nodes of each stage, if they are known in advance.
+    """
 
     estimate: Mapping[str, float] = field(default_factory=dict)
     stage_nodes: Mapping[str, Sequence[str]] = field(default_factory=dict)
@@ -77,7 +82,7 @@ class Board:
     lost: set[str] = field(default_factory=set)
 
     def take(self, event: Event, now: float) -> None:
-        """Update the state with an event. now: seconds since the start of the run."""
+        """Update the state with an event. `now` is in seconds since the start of the run."""
         match event:
             case RunStarted():
                 self.started = event
@@ -136,7 +141,7 @@ class Board:
         return sums
 
     def changes(self, number: int) -> str:
-        """Return the number of changes in words; for a plan, of future ones."""
+        """Return "N changed", or "N to change" for a plan."""
         return f"{number} to change" if self.verb == "plan" else f"{number} changed"
 
     def verdict(self) -> str:

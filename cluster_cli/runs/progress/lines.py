@@ -1,4 +1,4 @@
-"""Progress as plain lines, for logs and pipes: stages, failures, and a regular sign of life."""
+"""Progress as plain lines, for logs and pipes: stages, failures, and a periodic "still running" line."""
 
 import threading
 import time
@@ -15,9 +15,12 @@ HEARTBEAT = 15.0
 
 
 class Lines:
-    """A listener that writes lines such as `  12.3s  stage  text`. In its context, it also writes signs of life.
+    """A listener that writes lines such as `  12.3s  stage  text`.
 
-    verbose: also a line for each change, and for each check if the command only checks.
+    While it is used as a context manager, it also writes a "still running" line after HEARTBEAT silent seconds.
+
+    Args:
+        verbose: Whether to also write a line for each change, and in `cluster verify` for each check.
     """
 
     def __init__(

@@ -58,7 +58,7 @@ class Live:
         return Group(*lines)
 
     def _room(self) -> int:
-        """Return how many failures a stage may show: all at the end, before that as many as fit on the screen."""
+        """Return how many failures a stage may show: as many as fit on the screen, or all after the run ended."""
         spare = self._console.height - len(self._board.stages) - 6
         return 10_000 if self._board.ended else max(spare // (MESSAGE_LINES + 1), 1)
 

@@ -16,7 +16,7 @@ _CONTROLS = re.compile(r"[\x00-\x08\x0b-\x1f\x7f-\x9f\u202a-\u202e\u2066-\u2069]
 
 @dataclass(frozen=True)
 class Marks:
-    """The symbols for states, for omitted text, and between facts."""
+    """The symbols for the states of stages (`states`), for omitted text (`more`), and for a separator (`dot`)."""
 
     states: dict[State, str]
     more: str
@@ -99,7 +99,7 @@ def failure_head(failure: Failure) -> str:
 
 
 def summary(board: Board, seconds: float) -> str:
-    """Return the last line of a run: `up of shop: done in 42.0 s, 23 changed, 48 checks passed`."""
+    """Return the last line of a run, for example `up of shop: done in 42.0 s, 23 changed, 48 checks passed`."""
     sums = board.totals()
     run = f"{board.started.verb} of {board.started.cluster}" if board.started else "run"
     parts = [f"{run}: {board.verdict()} {'in' if board.verdict() == 'done' else 'after'} {duration_text(seconds)}"]

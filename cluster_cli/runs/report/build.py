@@ -27,7 +27,9 @@ def build(
 ) -> dict[str, Any]:
     """Return the report of the run with the journal `records`.
 
-    run_facts: the content of its run.json; tool_versions: default: versions().
+    Args:
+        run_facts: The content of the run's run.json.
+        tool_versions: The versions to report. By default, those from `versions()`.
     """
     started = _first(records, "RunStarted")
     ended = _first(records, "RunEnded")
@@ -73,7 +75,7 @@ def _first(records: Sequence[Record], kind: str) -> Record:
 
 
 def _seconds(records: Sequence[Record], ended: Record) -> float:
-    """Return the wall seconds of the run, or until its last record."""
+    """Return the wall time of the run in seconds; if it did not end, the time until its last record."""
     return float(ended["seconds"] if ended else records[-1]["t"] if records else 0)
 
 
@@ -109,7 +111,7 @@ def _task(record: Record) -> dict[str, str]:
 
 
 def _stages(records: Sequence[Record]) -> list[dict[str, Any]]:
-    """Return the stages with their titles, in the order of their ends."""
+    """Return the stages with their titles, in the order in which they ended."""
     titles = {r["stage"]: r["title"] for r in records if r["type"] == "StageStarted"}
     keys = ("seconds", "changed", "failed", "unreachable")
     return [
@@ -122,7 +124,7 @@ def _stages(records: Sequence[Record]) -> list[dict[str, Any]]:
 def _health(
     picture: Picture, checks: Mapping[str, Any], failures: Sequence[Mapping[str, str]]
 ) -> dict[str, Health]:
-    """Return bad for nodes with a failed task or check, ok if all checks passed."""
+    """Return the health of each node: "bad" if a task or check failed on it, "ok" if its checks passed."""
     health: dict[str, Health] = {}
     for node in picture.nodes:
         cells = checks["matrix"].get(node.name, {}).values()

@@ -1,7 +1,8 @@
 """Group failed checks by cause.
 
 If a service does not run or its configuration is invalid, most checks of its role fail. Checks on other nodes that
-name this node fail, too: a load balancer reports its server as down. These are listed with the first failed check.
+depend on the broken node fail, too: for example, a load balancer reports its server as down. Such consequences are
+listed with the check that shows the cause.
 """
 
 import re
@@ -19,7 +20,12 @@ SILENT = "did not answer the checks"  # text from tests/testinfra/conftest.py
 
 @dataclass(frozen=True)
 class Finding:
-    """A failed check, on every node with the same message. follows: other checks with the same cause."""
+    """A failed check that is the cause of a problem.
+
+    Attributes:
+        nodes: The nodes on which the check failed with the same message.
+        follows: The other checks that failed for the same reason.
+    """
 
     nodes: tuple[str, ...]
     check: TestEnded

@@ -12,7 +12,8 @@ MAX_MESSAGE_CHARACTERS = 4000
 def verification(records: Iterable[Record]) -> dict[str, Any]:
     """Return the totals, the roles, and `matrix`: node -> role -> {passed, failed, skipped, tests}.
 
-    Each of `tests` has test, outcome, seconds and message. Of a repeated test, the last result counts.
+    Each entry of `tests` has the keys test, outcome, seconds and message. If a test was repeated, only its last
+    result counts.
     """
     tests = _last_outcomes(records)
     matrix: dict[str, dict[str, dict[str, Any]]] = {}

@@ -54,9 +54,9 @@ def _headline(report: Mapping[str, Any]) -> str:
     if report["verdict"] == "done":
         if report["verb"] == "verify":
             return f"All {checks['passed']} checks passed." if checks["passed"] else "There was nothing to check."
-        proof = f", and all {checks['passed']} checks passed" if checks["passed"] else ""
+        checked = f", and all {checks['passed']} checks passed" if checks["passed"] else ""
         changed = f"{count(report['changed'], 'change')} made" if report["changed"] else "Nothing had to change"
-        return f"{changed}{proof}."
+        return f"{changed}{checked}."
     if report["verdict"] == "changes pending":
         return f"{count(report['changed'], 'change')} would be made."
     found = [
@@ -113,7 +113,7 @@ def _diff_lines(diff: str) -> list[tuple[str, str]]:
 
 
 def _moment(iso: str) -> str:
-    """Return `2026-05-04 10:22 UTC` for an ISO 8601 time; other texts unchanged."""
+    """Return an ISO 8601 time in the form `2026-05-04 10:22 UTC`. Return any other text unchanged."""
     try:
         return datetime.fromisoformat(iso).strftime("%Y-%m-%d %H:%M UTC")
     except ValueError:

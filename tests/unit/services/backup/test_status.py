@@ -100,8 +100,8 @@ def test_own_files_can_be_missing_but_not_overdue(topology: Topology) -> None:
         )
     ]
     lines = [str(line) for line in status_lines({"cluster": found["cluster"]})]
-    assert lines[0] == "the cluster's own files on bak1: backed up at the last change, 1042 d ago"
-    assert lines[1] == "the cluster's own files on bak2: no backup"
+    assert lines[0] == "topology and secrets on bak1: backed up at the last change, 1042 d ago"
+    assert lines[1] == "topology and secrets on bak2: no backup"
 
 
 @pytest.mark.parametrize("outcome", [Outcome(1, "", "no file"), Outcome(0, "nonsense", ""), Outcome(0, "[]", "")])
