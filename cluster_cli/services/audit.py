@@ -17,7 +17,7 @@ AUDIT_PORT = 6514  # syslog over TLS (RFC 5425); RELP has no registered port
 
 
 def audit_vars(topology: Topology, name: str) -> dict[str, Any]:
-    """Return the collectors and senders of a node; empty if records are not collected."""
+    """Return the variables of role audit for a node; empty if the topology has no section `audit`."""
     if topology.audit is None:
         return {}
     address_of = address_texts(topology, "cluster")
@@ -53,7 +53,7 @@ def listeners(topology: Topology) -> Iterator[Listener]:
 
 
 def members(topology: Topology) -> Iterator[Members]:
-    """Yield the collectors. Senders wait for them."""
+    """Yield the collectors as a group. None has to be up, because senders keep their records until one is back."""
     if topology.audit:
         yield Members("audit", "collectors", topology.audit.collectors, needed=0)
 

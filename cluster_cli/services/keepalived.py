@@ -15,7 +15,7 @@ from cluster_cli.topology.model import Topology
 from cluster_cli.topology.virtual_ips import prefix_length, virtual_router_id, vrrp_network
 
 TOP_PRIORITY = 150  # RFC 5798 section 5.2.4: 255 is for the address's owner, 100 the default of a backup
-DRAINED_DIVISOR = 12  # gives priorities from 3 to 14; those of other nodes are at least 15
+DRAINED_DIVISOR = 12  # scales the priorities of drained nodes to between 3 and 14; other nodes have at least 15
 
 
 def keepalived_vars(topology: Topology, name: str) -> dict[str, Any]:
@@ -45,9 +45,9 @@ def keepalived_vars(topology: Topology, name: str) -> dict[str, Any]:
 
 
 def servers_check_vars(topology: Topology, balancer: LoadBalancer, name: str) -> dict[str, Any]:
-    """Return how a node learns whether it and the others have a server; empty if no server is checked.
+    """Return the variables with which keepalived checks whether each load balancer node has a working server.
 
-    nginx does not check its servers.
+    The result is empty if no backend has a health check, and for nginx, which does not check its servers.
     """
     checks = [backend.check for backend in balancer.backends.values() if backend.check_type != "none"]
     if balancer.engine != "haproxy" or not checks:
@@ -80,10 +80,11 @@ def instance(topology: Topology, balancer: LoadBalancer, name: str, vip: Virtual
 
 
 def priority(balancer: LoadBalancer, vip: VirtualIp, name: str, *, drained: bool) -> int:
-    """Return the VRRP priority of a node: highest for the preferred one, then in order.
+    """Return the VRRP priority of a node. The preferred node has the highest, and the others follow in order.
 
-    A drained node has a lower one than all others, and a higher one than a node whose service fails. The
-    priorities of the other nodes do not change, so only the drained node is reloaded.
+    A drained node has a lower priority than every node that is not drained, but a higher one than a node whose
+    service fails. Draining does not change the priorities of the other nodes, so only the drained node is
+    reloaded.
     """
     nodes = balancer.nodes
     first = nodes.index(vip.prefer) if vip.prefer else 0

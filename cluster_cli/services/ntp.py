@@ -37,9 +37,9 @@ def ntp_vars(topology: Topology, name: str) -> dict[str, Any]:
 
 
 def free_running(topology: Topology) -> str:
-    """Return a warning if the clocks of machines follow no outside clock; otherwise an empty text.
+    """Return a warning if the clocks of existing machines follow no external time server; otherwise "".
 
-    A lab's containers share the clock of their host.
+    Labs need no warning, because their containers share the clock of the host.
     """
     if topology.is_lab or topology.time is None or topology.time.upstream:
         return ""

@@ -89,7 +89,10 @@ def jump_hosts(topology: Topology) -> set[str]:
 
 
 def key_id(topology: Topology, name: str) -> str:
-    """Return the ID of a node's user certificate. If it is revoked, the next ID gives the node a new one."""
+    """Return the key ID of a node's user certificate.
+
+    If that ID is revoked, a number is appended, so that the node gets a new certificate.
+    """
     plain = f"{ssh_of(topology, topology.nodes[name]).user or DEFAULT_USER} of {name}"
     ids = (plain if number == 1 else f"{plain}, {number}" for number in count(1))
     return next(candidate for candidate in ids if candidate not in topology.access.revoked)

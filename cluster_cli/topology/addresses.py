@@ -13,7 +13,7 @@ from cluster_cli.topology.model import Topology
 from cluster_cli.topology.networks import NodeInterface, SeparateNetwork, SeparateNetworkName
 
 NetworkName = Literal["cluster", SeparateNetworkName]
-Addresses = Mapping[str, IPv4Address]  # by node
+Addresses = Mapping[str, IPv4Address]  # the key is the name of a node
 
 LOOPBACK = IPv4Address("127.0.0.1")
 FIRST_OFFSET = 11  # lower addresses are for the gateway and for manual use
@@ -27,7 +27,7 @@ def cluster_subnet(topology: Topology) -> IPv4Network | None:
 
 
 def lab_subnet(name: str) -> IPv4Network:
-    """Return the default subnet of a lab. The same name always gives the same one; two names usually differ."""
+    """Return the default subnet of a lab. A name always gives the same subnet; two names usually differ."""
     third = 40 + zlib.crc32(name.encode()) % 200
     return IPv4Network(f"10.89.{third}.0/24")
 
@@ -54,9 +54,9 @@ def traffic_subnet(topology: Topology, network: NetworkName) -> IPv4Network | No
 def cluster_addresses(topology: Topology) -> Addresses:
     """Return the address of every node on the cluster's network.
 
-    In a lab, nodes are missing if the subnet has no free address for them. Free addresses are assigned in the
-    order in which the topology lists the nodes. To keep the addresses of other nodes, add a new node at the end,
-    or set its address.
+    In a lab, a node is missing from the result if the subnet has no free address for it. Free addresses are
+    assigned in the order in which the topology lists the nodes. To keep the addresses of the existing nodes, add a
+    new node at the end, or set its address.
     """
     fixed = {name: node.address for name, node in topology.nodes.items() if node.address}
     subnet = cluster_subnet(topology)
@@ -80,9 +80,10 @@ def separate_addresses(topology: Topology, network: SeparateNetworkName) -> Addr
 
 @cached_per_topology
 def traffic_addresses(topology: Topology, network: NetworkName) -> Addresses:
-    """Return the address of each node for a network's traffic.
+    """Return the address that each node uses for the traffic of a network.
 
-    It is on the separate network, or on the cluster's if the topology or the node does not have that network.
+    This is the node's address on the separate network. If the topology or the node does not have that network, it
+    is the node's address on the cluster's network.
     """
     return {
         **cluster_addresses(topology),
@@ -92,7 +93,7 @@ def traffic_addresses(topology: Topology, network: NetworkName) -> Addresses:
 
 @cached_per_topology
 def address_texts(topology: Topology, network: NetworkName) -> Mapping[str, str]:
-    """Return `traffic_addresses` as texts."""
+    """Return the result of `traffic_addresses`, with each address as a string."""
     return {name: str(address) for name, address in traffic_addresses(topology, network).items()}
 
 
@@ -117,9 +118,10 @@ def interface_addresses(topology: Topology, node: str, interface: NodeInterface)
 def frontend_addresses(
     topology: Topology, balancer: LoadBalancer, node: str, frontend: Frontend
 ) -> tuple[IPAddress, ...]:
-    """Return the node's addresses on which a frontend listens. If empty, it listens on all.
+    """Return the node's addresses on which a frontend listens. An empty result means all addresses.
 
-    With a service network, these are the node's address on it and the virtual IPs.
+    If the node is on a service network, the frontend listens on the node's address in that network, on its IPv6
+    address, and on the virtual IPs.
     """
     if frontend.address:
         return (frontend.address,)

@@ -12,35 +12,48 @@ from cluster_cli.topology.servers import Check, Server, ServerTls
 class Backend(Model):
     """The servers behind a frontend."""
 
-    nodes: NodeList = Field(default=(), description="Nodes with one server each, which has the node's name.")
+    nodes: NodeList = Field(
+        default=(),
+        description="Nodes that each run one server of the backend. Each server is named after its node.",
+    )
     port: Port = Field(description="Port of the servers.")
     servers: dict[Name, Server] = Field(
         default={},
-        description="More servers, by name: with another port or weight, several on one node, or outside of the "
-        "cluster.",
+        description="Additional servers, by name. Use this for a server with its own port or weight, for several "
+        "servers on one node, or for a server outside the cluster.",
     )
     backup: tuple[NodeKey, ...] = Field(
         default=(), description="Servers that get traffic only while all others are down."
     )
-    mode: Literal["http", "tcp"] = Field(default="http", description="Must be the mode of its frontends.")
+    mode: Literal["http", "tcp"] = Field(
+        default="http",
+        description="Whether HTTP requests or TCP connections are balanced. The frontends that use this backend "
+        "must have the same mode.",
+    )
     protocol: Literal["http/1.1", "h2", "grpc"] = Field(
         default="http/1.1",
-        description="Protocol of the servers in mode http. h2 is HTTP/2, which needs engine haproxy.",
+        description="Protocol that the servers speak. Only in mode `http`. `h2` is HTTP/2, which needs engine "
+        "`haproxy`.",
     )
-    tls: ServerTls | None = Field(default=None, description="Use TLS to the servers.")
+    tls: ServerTls | None = Field(
+        default=None, description="TLS settings for connections to the servers. Default: no TLS."
+    )
     balance: Literal["roundrobin", "leastconn", "source"] = Field(
         default="roundrobin",
-        description="Balancing algorithm: in turn, fewest connections, or by the client's address.",
+        description="Balancing algorithm. `roundrobin` uses the servers in turn, `leastconn` chooses the server "
+        "with the fewest connections, and `source` chooses by the client's address.",
     )
     check: Check = Field(default_factory=Check, description="Health check.")
     one_at_a_time: bool = Field(
         default=False,
         description="Whether all connections go to one server as long as it is up, for services with a single "
-        "writer. It keeps them when another server returns. Only with haproxy, in mode tcp.",
+        "writer. That server keeps the connections when a failed server comes back. Only with engine `haproxy`, "
+        "in mode `tcp`.",
     )
     sticky: Literal["none", "cookie", "source"] = Field(
         default="none",
-        description="How a client stays with its server: by a cookie, or by the client's address.",
+        description="How the requests of a client are kept on the same server: by a cookie (`cookie`), or by the "
+        "client's address (`source`).",
     )
     retries: Annotated[int, Field(ge=0, le=10, strict=True)] = Field(
         default=3,
@@ -49,8 +62,8 @@ class Backend(Model):
     )
     retry_timeouts: bool | None = Field(
         default=None,
-        description="Whether a safe request that exceeds `server_timeout` is also sent to another server. "
-        "Default: only if `server_timeout` is set.",
+        description="Whether a safe request that exceeds `server_timeout` is retried on another server. Default: "
+        "true if `server_timeout` is set, otherwise false.",
     )
     connect_timeout: Milliseconds = Field(default=500, description="Timeout of connections to a server.")
     server_timeout: Milliseconds = Field(
@@ -58,22 +71,24 @@ class Backend(Model):
     )
     stream_timeout: Milliseconds = Field(
         default=HOUR,
-        description="Longest silence of a stream: a WebSocket, server-sent events, a gRPC call, or a connection "
-        "in mode tcp.",
+        description="How long a stream may be idle before it is closed. A stream is a WebSocket, server-sent "
+        "events, a gRPC call, or a connection in mode `tcp`.",
     )
     send_proxy: Literal["v1", "v2"] | None = Field(
         default=None,
-        description="Version of the PROXY protocol that tells the servers the address of the client. nginx only "
-        "sends v1, in mode tcp.",
+        description="Version of the PROXY protocol that tells the servers the address of the client. nginx "
+        "supports only `v1`, and only in mode `tcp`.",
     )
     error_page: FilePath | None = Field(
         default=None,
-        description="HTML file, relative to this file, that clients get with status 503 while no server is up.",
+        description="HTML file that clients get with status 503 while no server is up. The path is relative to "
+        "the topology file.",
     )
     config: ConfigLines | None = Field(
         default=None,
-        description="Your own lines for the backend: in its section of haproxy.cfg, or in the `location` blocks "
-        "of nginx.conf that lead to it. The software checks them before they are used.",
+        description="Your own configuration lines for the backend. They are added to its section of haproxy.cfg, "
+        "or to the `location` blocks of nginx.conf that forward to it. haproxy or nginx checks the lines before "
+        "they are used.",
     )
 
     @property
@@ -89,7 +104,7 @@ class Backend(Model):
 
     @property
     def check_type(self) -> str:
-        """Return the type of its health checks."""
+        """Return the type of the backend's health checks."""
         return self.check.type or ("tcp" if self.protocol == "grpc" else self.mode)
 
     @property

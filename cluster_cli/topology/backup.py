@@ -9,9 +9,9 @@ from cluster_cli.topology.calendar_events import Calendar
 from cluster_cli.topology.fields import DAY, MINUTE, Name, NodeKey, Span, TextFormat, duration_text
 from cluster_cli.topology.stores import Store
 
-OWN_FILES = "cluster"  # name of the backups of the cluster's own files
-SOURCE_PORT = 9201  # of database nodes, from which backup nodes fetch copies (mutual TLS)
-FILES_PORT = 9202  # of nodes with files, from which backup nodes fetch them (mutual TLS)
+OWN_FILES = "cluster"  # name under which the topology, secrets, CAs and host keys are backed up
+SOURCE_PORT = 9201  # port on database nodes from which backup nodes download backups (mutual TLS)
+FILES_PORT = 9202  # port on the nodes of a file set from which backup nodes download the files (mutual TLS)
 
 BackupPath = Annotated[
     str,
@@ -31,21 +31,21 @@ BackupCount = Annotated[int, Field(ge=0, le=1000, strict=True)]
 
 
 class Schedule(Model):
-    """Schedule of backups: systemd calendar events in the nodes' time zone. Missed runs start when possible."""
+    """When backups run, as systemd calendar events in the nodes' time zone. A missed run is made up later."""
 
-    full: Calendar = Field(default="Sun 01:00", description="Full backups.")
-    incremental: Calendar = Field(default="Mon..Sat 01:00", description="Incremental backups.")
+    full: Calendar = Field(default="Sun 01:00", description="Schedule of full backups.")
+    incremental: Calendar = Field(default="Mon..Sat 01:00", description="Schedule of incremental backups.")
     binlogs: BinlogInterval = Field(
         default=MINUTE,
-        description="Interval at which binary logs are fetched. If all nodes of a database fail, writes since the "
-        "last fetch are lost.",
+        description="Interval at which backup nodes download the binary logs of a database. If all nodes of the "
+        "database fail, the writes since the last download are lost.",
     )
     proof: Calendar = Field(
         default="*-*-* 03:30",
-        description="Test restores: the newest backup is restored to a temporary instance, and every row is "
-        "compared.",
+        description="Schedule of test restores. A test restore loads the newest backup into a temporary instance, "
+        "and compares every row.",
     )
-    files: Calendar = Field(default="*-*-* 02:00", description="Backups of the files of nodes.")
+    files: Calendar = Field(default="*-*-* 02:00", description="Schedule of the backups of files.")
     jitter: Jitter = Field(default=10 * MINUTE, description="Maximum random delay of backups and test restores.")
 
 
@@ -54,12 +54,17 @@ class Keep(Model):
 
     daily: BackupCount = Field(
         default=7,
-        description="Number of days of which the last full backup is kept. Days without one do not count.",
+        description="Number of days for which the last full backup of the day is kept. Days without a full backup "
+        "do not count.",
     )
-    weekly: BackupCount = Field(default=5, description="The same for weeks.")
-    monthly: BackupCount = Field(default=6, description="The same for months.")
+    weekly: BackupCount = Field(
+        default=5, description="Number of weeks for which the last full backup of the week is kept."
+    )
+    monthly: BackupCount = Field(
+        default=6, description="Number of months for which the last full backup of the month is kept."
+    )
     binlogs: RecoveryPeriod = Field(
-        default=14 * DAY, description="Period in which any point in time can be restored."
+        default=14 * DAY, description="How far back a database can be restored to any point in time."
     )
 
 
@@ -68,10 +73,11 @@ class FileSet(Model):
 
     nodes: NodeList = Field(description="Nodes that have the files. Each node is backed up separately.")
     paths: Annotated[tuple[BackupPath, ...], Field(min_length=1, max_length=100)] = Field(
-        description="Files and directories. Other file systems mounted in them are not included."
+        description="Files and directories to back up. Other file systems that are mounted below them are not "
+        "included."
     )
     fetched: Calendar | None = Field(
-        default=None, description="Schedule of their backups. Default: `schedule.files`."
+        default=None, description="Schedule of the backups of these files. Default: `backup.schedule.files`."
     )
 
 
@@ -79,7 +85,7 @@ class Overdue(Model):
     """Age at which `cluster status` reports a backup as overdue."""
 
     copies: Age = Field(default=2 * DAY, description="Maximum age of the last full or incremental backup.")
-    binlogs: Age = Field(default=15 * MINUTE, description="Maximum age of the last fetch of binary logs.")
+    binlogs: Age = Field(default=15 * MINUTE, description="Maximum time since the last download of binary logs.")
     proof: Age = Field(default=2 * DAY, description="Maximum age of the last successful test restore.")
     files: Age = Field(default=2 * DAY, description="Maximum age of the last backup of a node's files.")
 
@@ -89,11 +95,12 @@ class Backup(Model):
 
     nodes: NodeList = Field(description="Backup nodes. Each has its own repository, so two nodes keep two copies.")
     files: dict[Name, FileSet] = Field(
-        default_factory=dict, description="Files of nodes to back up, by a name you choose."
+        default_factory=dict, description="Sets of files on nodes to back up. You choose the name of each set."
     )
     store: Store = Field(default_factory=Store, description="Location of the repository.")
     stores: dict[NodeKey, Store] = Field(
-        default_factory=dict, description="Locations of single backup nodes, if they differ from `store`."
+        default_factory=dict,
+        description="Location of the repository of individual backup nodes, by node. It overrides `store`.",
     )
     schedule: Schedule = Field(
         default_factory=Schedule, description="When backups are made. A database can have its own schedule."
@@ -102,7 +109,8 @@ class Backup(Model):
     overdue: Overdue = Field(default_factory=Overdue, description="When backups are reported as overdue.")
     compression: Literal["off", "auto", "max"] = Field(default="auto", description="Compression level of restic.")
     megabytes_per_second: Annotated[int, Field(ge=1, le=100_000, strict=True)] | None = Field(
-        default=None, description="Maximum read rate on a database node. Default: no limit."
+        default=None,
+        description="Maximum rate at which a backup reads data on a database node. Default: no limit.",
     )
 
     def store_of(self, node: str) -> Store:
@@ -116,7 +124,8 @@ class DatabaseBackup(Model):
     enabled: bool = Field(default=True, description="Whether the database is backed up.")
     nodes: NodeList | None = Field(
         default=None,
-        description="Backup nodes of this database. Default: all. A backup node supports databases of one engine.",
+        description="Backup nodes that back up this database. Default: all backup nodes. All databases of one "
+        "backup node must have the same engine.",
     )
     full: Calendar | None = Field(
         default=None, description="Schedule of full backups. Default: `backup.schedule.full`."
@@ -126,7 +135,7 @@ class DatabaseBackup(Model):
     )
     binlogs: BinlogInterval | None = Field(
         default=None,
-        description="Interval at which binary logs are fetched. Default: `backup.schedule.binlogs`.",
+        description="Interval at which backup nodes download the binary logs. Default: `backup.schedule.binlogs`.",
     )
     proof: Calendar | None = Field(
         default=None, description="Schedule of test restores. Default: `backup.schedule.proof`."

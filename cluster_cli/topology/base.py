@@ -13,6 +13,6 @@ Count = Annotated[int, Field(ge=1, le=100, strict=True)]
 
 
 class Model(BaseModel):
-    """A frozen model without unknown keys. Its schema is built as part of the topology, and not separately."""
+    """A frozen model that rejects unknown keys. Its pydantic schema is built only as part of `Topology`."""
 
     model_config = ConfigDict(extra="forbid", frozen=True, hide_input_in_errors=True, defer_build=True)

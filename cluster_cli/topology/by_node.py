@@ -14,7 +14,12 @@ Parts = Mapping[str, Mapping[str, T]]  # by node, then by the name of the servic
 
 
 def by_node(services: Mapping[str, T], nodes: Callable[[T], Iterable[str]]) -> Parts[T]:
-    """Return the services of each node. nodes: returns the nodes of a service."""
+    """Return the services of each node.
+
+    Args:
+        services: The services, by name.
+        nodes: A function that returns the nodes of a service.
+    """
     result: dict[str, dict[str, T]] = {}
     for name, service in services.items():
         for node in nodes(service):
@@ -54,16 +59,19 @@ def standbys(topology: Topology) -> Parts[Database]:
 
 @cached_per_topology
 def spares(topology: Topology) -> Parts[Database]:
-    """Return the databases of which each node is a spare."""
+    """Return the databases for which each node is a spare node, which can replace a failed one."""
     return by_node(topology.databases, lambda database: database.spares)
 
 
 def balancer_of(topology: Topology, name: str) -> tuple[str, LoadBalancer] | None:
-    """Return the name and load balancer of a node; None if it has none."""
+    """Return the name and settings of the load balancer that a node runs; None if it runs none."""
     return next(iter(balancers(topology).get(name, {}).items()), None)
 
 
 def database_of(topology: Topology, node: str, mode: str = "") -> tuple[str, Database] | None:
-    """Return the name and database whose data a node holds. mode: only if the database has this mode."""
+    """Return the name and settings of the database whose data a node holds; None if there is none.
+
+    If `mode` is given, databases in other modes are ignored.
+    """
     held = databases(topology).get(node, {})
     return next(((name, database) for name, database in held.items() if mode in ("", database.mode)), None)

@@ -1,4 +1,4 @@
-"""Compute results once for each topology, which never changes."""
+"""Cache the results of functions for each topology. This is safe because a topology is immutable."""
 
 from __future__ import annotations
 
@@ -13,13 +13,14 @@ if TYPE_CHECKING:
 P = ParamSpec("P")
 R = TypeVar("R")
 
-_results: dict[int, dict[Any, Any]] = {}  # by the id of the topology, until it is deleted
+_results: dict[int, dict[Any, Any]] = {}  # the key is `id(topology)`; an entry is deleted with its topology
 
 
 def cached_per_topology(function: Callable[Concatenate[Topology, P], R]) -> Callable[Concatenate[Topology, P], R]:
-    """Return the function with a cache: it runs once for each topology and other arguments.
+    """Return the function with a cache, so that it runs once for each topology and set of arguments.
 
-    All callers get the same result, and must not change it. It must not refer to the topology.
+    All callers get the same result object, and must not change it. The result must not refer to the topology,
+    because the topology would then never be freed.
     """
 
     @wraps(function)

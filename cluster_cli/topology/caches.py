@@ -9,7 +9,8 @@ from cluster_cli.topology.databases import AccountName
 from cluster_cli.topology.fields import Name, Port, Size, TextFormat
 
 SENTINEL_PORT = 26379  # registered for Sentinel
-CLUSTER_ACCOUNT, WATCHER = "cluster", "cluster_watcher"  # the second one only sees the role of a server
+# Accounts that the cluster creates in each cache. WATCHER can only ask whether a server is the primary.
+CLUSTER_ACCOUNT, WATCHER = "cluster", "cluster_watcher"
 Engine = Literal["redis", "valkey", "memcached"]
 PORTS = {"redis": 6379, "valkey": 6379, "memcached": 11211}  # by engine
 REPLICATED = ("redis", "valkey")  # engines with a primary, replicas and Sentinel
@@ -25,21 +26,24 @@ class CacheAccount(Model):
     )
     rights: Literal["read", "write", "owner"] = Field(
         default="write",
-        description="read: read keys; write: also change keys; owner: also list and delete all keys.",
+        description="Rights of the account. `read` can read keys, `write` can also change keys, and `owner` can "
+        "also list and delete all keys.",
     )
 
 
 class Cache(Model):
     """An in-memory store: a primary, its replicas, and Sentinels that replace a failed primary."""
 
-    engine: Engine = Field(default="redis", description="Server. Debian 12 has no valkey.")
+    engine: Engine = Field(default="redis", description="Server software. Debian 12 has no package for `valkey`.")
     nodes: NodeList = Field(description="Nodes that hold the data.")
     sentinels: NodeList | None = Field(
-        default=None, description="Nodes that run Sentinel, at least three. Default: those in `nodes`."
+        default=None,
+        description="Nodes that run Sentinel; at least three are needed. Default: the nodes in `nodes`.",
     )
     through: Name | None = Field(
         default=None,
-        description="Load balancer (haproxy) that connects clients to the primary. Default: clients ask Sentinel.",
+        description="Name of the load balancer (haproxy) that connects clients to the primary. Default: none; "
+        "clients ask Sentinel for the address of the primary.",
     )
     port: Port | None = Field(
         default=None,
@@ -57,18 +61,18 @@ class Cache(Model):
         "volatile-ttl",
     ] = Field(
         default="noeviction",
-        description="Which keys are deleted when the memory is full (maxmemory-policy). noeviction refuses "
-        "writes.",
+        description="Which keys are deleted when the memory is full (maxmemory-policy). With `noeviction`, no "
+        "keys are deleted, and writes are refused instead.",
     )
     persistence: Literal["off", "snapshots", "log"] = Field(
         default="snapshots",
-        description="What is left of the data if all nodes fail: nothing, a snapshot that is up to an hour "
-        "old, or all writes up to the last second.",
+        description="What is left of the data if all nodes fail. `off` leaves nothing, `snapshots` leaves a "
+        "snapshot that is up to an hour old, and `log` leaves all writes except those of the last second.",
     )
     min_replicas_to_write: Annotated[int, Field(ge=0, le=10, strict=True)] = Field(
         default=1,
-        description="Number of replicas without which the primary refuses writes. With 0, writes to a "
-        "disconnected primary are lost.",
+        description="Number of replicas that must be connected for the primary to accept writes. With 0, a "
+        "disconnected primary still accepts writes, and they are lost at a failover.",
     )
     backup: bool = Field(
         default=False, description="Whether backup nodes keep snapshots of the data, and test them."
@@ -87,7 +91,7 @@ class Cache(Model):
 
     @property
     def members(self) -> tuple[str, ...]:
-        """Return all its nodes."""
+        """Return all nodes of the cache: the nodes with data, and the nodes that run Sentinel."""
         return tuple(dict.fromkeys((*self.nodes, *self.voters)))
 
 

@@ -16,7 +16,8 @@ PART = re.compile(r"(\w+)(?:\.\.(\w+))?(?:/(\d+))?")  # a value, a range, or one
 def field_form(value: str) -> str:
     """Return the regular expression for a field: `*`, or a list of values, ranges and steps.
 
-    value: the regular expression for one value.
+    Args:
+        value: The regular expression for one value.
     """
     part = rf"({value})(\.\.({value}))?(/[0-9]{{1,2}})?"
     return rf"(\*|{part}(,{part})*)"
@@ -32,7 +33,10 @@ EVENT = rf"((minutely|hourly|daily|weekly|monthly)|({DAYS}(,{DAYS})* )?({DATE} )
 
 @dataclass(frozen=True)
 class CalendarFormat(TextFormat):
-    """A calendar event. No range ends before it begins, and no step is longer than the rest of its field."""
+    """The format of a calendar event.
+
+    A range must not end before it begins, and a step must not go beyond the last possible value of its field.
+    """
 
     def check(self, value: str) -> str:
         """Return the value. Raises ValueError with a message if systemd would refuse it."""
@@ -59,7 +63,7 @@ def fields(event: str) -> Iterator[tuple[str, int]]:
 
 
 def number(value: str) -> int:
-    """Return the number of a value, also of a weekday."""
+    """Return a value as a number. Weekdays count from 0 for Monday."""
     return WEEKDAYS.index(value) if value in WEEKDAYS else int(value)
 
 

@@ -1,4 +1,4 @@
-"""Find characters of text from web pages and chats that are not valid in YAML, such as curly quotes."""
+"""Find characters that come with text pasted from web pages or chats and break YAML, such as curly quotes."""
 
 import re
 import unicodedata
@@ -7,7 +7,8 @@ from collections.abc import Iterable
 from cluster_cli.topology.problems import Problem
 from cluster_cli.topology.syntax import Position
 
-QUOTED = re.compile(r"\"(\\.|[^\"\\])*\"|'[^']*'|(?:(?<=\s)|^)#.*")  # also comments: any character is valid there
+# Quoted text and comments, in which any character is valid.
+QUOTED = re.compile(r"\"(\\.|[^\"\\])*\"|'[^']*'|(?:(?<=\s)|^)#.*")
 LINE_END = re.compile(r"\r\n?|\n")
 FENCE = re.compile(r"[ \t]*(```|~~~)")
 SPACES = "\u00a0\u1680\u2000-\u200a\u202f\u205f\u3000"
@@ -39,7 +40,10 @@ def first_invalid(line: str) -> tuple[int, Problem | None]:
 
 
 def invalid_characters(text: str, lines: Iterable[int]) -> list[tuple[Position, Problem]]:
-    """Return the problem of every invalid character in a text; none if these lines have none."""
+    """Return a problem for each line of `text` that has an invalid character.
+
+    The result is empty unless at least one of these lines has its number in `lines`.
+    """
     problems = {
         number: (Position(number, column), problem)
         for number, line in enumerate(LINE_END.split(text.removeprefix("\ufeff")), 1)

@@ -15,19 +15,23 @@ class CoordinationAccount(Model):
     """An account of an application. Its password is generated and kept in the cluster's secrets."""
 
     prefixes: Annotated[tuple[KeyPrefix, ...], Field(min_length=1)] = Field(
-        default=("/",), description="Beginnings of the keys that the account can use, such as /shop/."
+        default=("/",), description="Prefixes of the keys that the account can use, for example `/shop/`."
     )
     rights: Literal["read", "write"] = Field(
         default="write",
-        description="read: read keys; write: also change and delete them (ZooKeeper has only this).",
+        description="Rights of the account. `read` can read keys, and `write` can also change and delete them. "
+        "ZooKeeper supports only `write`.",
     )
 
 
 class Coordination(Model):
     """A store whose nodes agree on each write by majority."""
 
-    engine: Literal["etcd", "zookeeper"] = Field(default="etcd", description="The software.")
-    nodes: NodeList = Field(description="Nodes that hold the data: three, or five. A majority must work.")
+    engine: Literal["etcd", "zookeeper"] = Field(default="etcd", description="Server software.")
+    nodes: NodeList = Field(
+        description="Nodes that hold the data; there must be three or five. The service works while a majority of "
+        "them is up."
+    )
     clients: tuple[NodeName, ...] = Field(
         default=(),
         description="Other nodes that can connect. They get a client certificate.",
@@ -36,10 +40,14 @@ class Coordination(Model):
         default={}, description="Accounts of applications, by name."
     )
     quota: Size = Field(
-        default="2g", description="etcd: maximum size of the data, at most 8g. Further writes fail."
+        default="2g",
+        description="Maximum size of the data, at most `8g`. When it is reached, writes fail. Only for "
+        "engine `etcd`.",
     )
     memory: Size = Field(
-        default="512m", description="ZooKeeper: memory of each server. All data must fit into half of it."
+        default="512m",
+        description="Memory of each server. All data must fit into half of this memory. Only for engine "
+        "`zookeeper`.",
     )
     backup: bool = Field(
         default=False, description="Whether backup nodes keep snapshots of the data, and test them."

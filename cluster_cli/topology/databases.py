@@ -21,7 +21,7 @@ from cluster_cli.topology.fields import (
 
 
 def server_value(value: object) -> int | str:
-    """Return the value of a server variable. The server knows ON and OFF, and fractions such as 0.5."""
+    """Return the value of a server variable as the server expects it: booleans as ON or OFF, floats as text."""
     if isinstance(value, bool):
         return "ON" if value else "OFF"
     if isinstance(value, float):
@@ -40,18 +40,21 @@ ServerValue = Annotated[
 ]
 VariableName = Annotated[str, TextFormat(r"[a-z][a-z0-9_]*", "a server variable", "such as max_connections", 64)]
 Share = Annotated[int, Field(ge=5, le=80, strict=True)]
-# Less than a week, for which binary logs are kept: a delayed node can always fetch the next changes.
+# A delay must be shorter than the week for which binary logs are kept, so that a delayed node can always fetch the
+# next changes.
 Delay = Annotated[int, Span("1m", "3d"), PlainSerializer(duration_text)]
 Behind = Annotated[int, Span("0s", "3d"), PlainSerializer(duration_text)]
 
 
 DATABASE_PORT = 3306
-DOORBELL = 9200  # HTTP health checks of database nodes
-GROUP, STATE_TRANSFER, INCREMENTAL = 4567, 4444, 4568  # Galera's documentation, "Firewall settings"
+DOORBELL = 9200  # port of the "doorbell", the HTTP health check service on each database node
+# Galera's ports for group traffic, full state transfers and incremental state transfers (Galera's documentation,
+# "Firewall settings").
+GROUP, STATE_TRANSFER, INCREMENTAL = 4567, 4444, 4568
 MODES = {"mariadb": ("galera", "replication"), "mysql": ("group_replication", "replication")}
 PROCESS = {"mariadb": "mariadbd", "mysql": "mysqld"}
 RESERVED = "cluster"  # prefix of the cluster's own accounts
-REPLICATION_ACCOUNT = "cluster_replication"  # for replication with a password
+REPLICATION_ACCOUNT = "cluster_replication"  # the account with which replicas log in, using a password
 
 
 class DatabasePorts(Model):
@@ -64,10 +67,13 @@ class DatabasePorts(Model):
 class Account(Model):
     """An account of an application. Its password is generated and kept in the cluster's secrets."""
 
-    schemas: Annotated[tuple[SchemaName, ...], Field(min_length=1)] = Field(description="Schemas that it can use.")
+    schemas: Annotated[tuple[SchemaName, ...], Field(min_length=1)] = Field(
+        description="Schemas that the account can use."
+    )
     rights: Literal["read", "write", "owner"] = Field(
         default="write",
-        description="read: read rows; write: also change rows; owner: also create and change tables.",
+        description="Rights of the account. `read` can read rows, `write` can also change rows, and `owner` can "
+        "also create and change tables.",
     )
 
 
@@ -77,13 +83,14 @@ class Database(Model):
     engine: Literal["mariadb", "mysql"] = Field(default="mariadb", description="Database server.")
     mode: Literal["galera", "group_replication", "replication"] = Field(
         default="galera",
-        description="Replication mode. galera (mariadb) and group_replication (mysql): automatic failover by "
-        "majority. replication (both): each write is on a replica before it is acknowledged, and "
-        "failover is manual.",
+        description="Replication mode. `galera` (for mariadb) and `group_replication` (for mysql) fail over "
+        "automatically while a majority of the nodes is up. In mode `replication` (for both engines), each write "
+        "is on a replica before it is acknowledged, and failover is manual.",
     )
     nodes: NodeList = Field(description="Nodes that hold the data.")
     arbiter: NodeName | None = Field(
-        default=None, description="Node that votes but holds no data, for galera with two or four nodes."
+        default=None,
+        description="Node that votes but holds no data. Only in mode `galera`, with two or four nodes.",
     )
     through: Name | None = Field(
         default=None,
@@ -95,30 +102,33 @@ class Database(Model):
     accounts: dict[AccountName, Account] = Field(default={}, description="Accounts of applications, by name.")
     settings: dict[VariableName, ServerValue] = Field(
         default={},
-        description="Server variables, such as max_connections. The cluster sets those that keep the data safe.",
+        description="Server variables, for example `max_connections`. Variables that keep the data safe are set "
+        "by the cluster, and cannot be set here.",
     )
     my_cnf: str | None = Field(
         default=None,
-        description="Further lines for the server's section of my.cnf, such as options that are repeated.",
+        description="Additional lines for the server's section of my.cnf, for example for an option that must "
+        "appear several times.",
     )
     max_lag: Milliseconds = Field(
         default=10_000, description="Maximum replication lag of a node that serves reads."
     )
     delayed: dict[NodeKey, Delay] = Field(
         default={},
-        description="Nodes that apply writes with this delay, for mode replication. They still have data that was "
-        "deleted by mistake. They serve no reads, and take writes only if no other node can.",
+        description="Nodes that apply writes late, each with its delay. Only in mode `replication`. During the "
+        "delay, such a node still has data that was deleted by mistake. It serves no reads, and takes writes only "
+        "if no other node can.",
     )
     standby: dict[NodeName, Behind] = Field(
         default={},
-        description="Other nodes that keep a copy of the database, each with its delay (0s for none). The copy is "
-        "accessible only on the node itself. A node can be the standby of several databases. Only for "
-        "mariadb.",
+        description="Nodes outside `nodes` that keep a copy of the database, each with the delay with which it "
+        "applies writes (`0s` for no delay). The copy is accessible only on the standby node itself. A node can "
+        "be the standby of several databases. Only for engine `mariadb`.",
     )
     spares: tuple[NodeName, ...] = Field(
         default=(),
-        description="Nodes without a database that can replace one of its nodes: `cluster db replace`. A node can "
-        "be a spare of several databases.",
+        description="Nodes without a database that `cluster db replace` can use to replace a node of this "
+        "database. A node can be a spare of several databases.",
     )
     memory_percent: Share = Field(
         default=40, description="Share of the node's memory for the buffer pool (innodb_buffer_pool_size)."
@@ -133,5 +143,5 @@ class Database(Model):
         return (*self.nodes, self.arbiter) if self.arbiter else self.nodes
 
     def delay(self, node: str) -> int:
-        """Return the delay of a node in seconds; 0 for none."""
+        """Return the replication delay of a node in seconds; 0 if it is not delayed."""
         return self.delayed.get(node, 0) // SECOND

@@ -31,10 +31,15 @@ def shown(value: Any) -> str:
 
 @dataclass(frozen=True)
 class TextFormat:
-    """Text of a certain format. form: a regular expression; what: its name; rule: a description of the format.
+    """The format of a text field, with the words for its error messages.
 
-    hide_value: whether messages omit the value, because it may be a secret in the wrong place. ranges: whether it
-    can be written as a range of several texts, which is expanded before the check.
+    Attributes:
+        form: A regular expression that the whole text must match.
+        what: The name of the format in messages, for example "a host name".
+        rule: A description or an example of the format, for messages.
+        longest: The maximum number of characters.
+        hide_value: Whether messages omit the value, because it may be a secret written in place of its name.
+        ranges: Whether the text can be written as a range such as `web[1:3]`, which is expanded before the check.
     """
 
     form: str
@@ -64,14 +69,17 @@ class TextFormat:
         return core_schema.no_info_before_validator_function(self.check_number, text)
 
     def check_number(self, value: object) -> object:
-        """Return the value. Raises ValueError for a number that would be wrong in quotes, too."""
+        """Return the value.
+
+        Raises ValueError for a number that would not match the format even if it were quoted.
+        """
         if type(value) in (int, float) and not re.fullmatch(self.form, str(value), re.ASCII):
             subject = "this value" if self.hide_value else value
             raise ValueError(f"{subject} is not {self.what} ({self.rule})")
         return value
 
     def __get_pydantic_json_schema__(self, schema: CoreSchema, handler: GetJsonSchemaHandler) -> JsonSchemaValue:
-        """Return the format for editors."""
+        """Return the JSON Schema of the format, which editors use."""
         pattern = f"^{self.form}$|{RANGE_FORM}" if self.ranges else f"^{self.form}$"
         form = {"pattern": pattern, "maxLength": self.longest}
         return handler(schema) | form | {"$comment": f"{self.what} ({self.rule})"}
@@ -79,7 +87,7 @@ class TextFormat:
 
 @dataclass(frozen=True)
 class Span:
-    """A duration within limits, which are written as in the topology."""
+    """A duration between `least` and `most`. Both are written as in the topology, for example "10s"."""
 
     least: str
     most: str
@@ -100,7 +108,7 @@ class Span:
         return core_schema.no_info_before_validator_function(self.check, handler(source))
 
     def __get_pydantic_json_schema__(self, schema: CoreSchema, handler: GetJsonSchemaHandler) -> JsonSchemaValue:
-        """Return the format for editors."""
+        """Return the JSON Schema of the duration, which editors use."""
         what = f"a duration from {self.least} to {self.most}"
         return {
             "type": "string",
@@ -128,14 +136,20 @@ def duration_text(value: int) -> str:
 
 
 def require_text(value: object) -> object:
-    """Return the value if it is text. Raises ValueError for numbers, which would be addresses: 5 is 0.0.0.5."""
+    """Return the value if it is text. Raises ValueError otherwise: `ipaddress` would read 5 as 0.0.0.5."""
     if not isinstance(value, str):
         raise ValueError(f"must be text such as 10.0.0.11, not {shown(value)}")
     return value
 
 
 def ip_validator(parse: Callable[[str], Any], what: str, example: str) -> Callable[[object], Any]:
-    """Return a validator for addresses or networks of both versions of IP. what, example: for messages."""
+    """Return a validator for IPv4 and IPv6 addresses or networks.
+
+    Args:
+        parse: The function that converts the text, for example `ip_address`.
+        what: The name of the expected value in the error message.
+        example: An example of a valid value, for the error message.
+    """
 
     def check(value: object) -> Any:
         try:
@@ -147,7 +161,7 @@ def ip_validator(parse: Callable[[str], Any], what: str, example: str) -> Callab
 
 
 def require_prefix(value: object) -> object:
-    """Return the value if it has a prefix; otherwise raise ValueError. The default of the library would be /32."""
+    """Return the value if it has a prefix length. Raises ValueError otherwise: `ipaddress` would assume /32."""
     if not isinstance(value, str) or "/" not in value:
         raise ValueError(f"must be an address with its prefix, such as 192.0.2.5/24, not {shown(value)}")
     return value
@@ -195,7 +209,8 @@ HOST_NAME = HostFormat(
 SECRET = TextFormat(
     r"[a-z][a-z0-9_.-]*", "the name of a secret", "such as alert_mail_password", 100, hide_value=True
 )
-NODE, KEY = "node", "key"  # mark types: the name of a node that must exist, and other names of nodes
+# Markers for type annotations. NODE marks the name of a node that must exist; KEY marks other names of nodes.
+NODE, KEY = "node", "key"
 PATH_LETTERS = r"[^\s\"';{}\\\x00-\x1f\x7f]"
 HOST = r"[A-Za-z0-9]([A-Za-z0-9.-]*[A-Za-z0-9])?"
 PORT = r"([1-9][0-9]{0,3}|[1-5][0-9]{4}|6[0-4][0-9]{3}|65[0-4][0-9]{2}|655[0-2][0-9]|6553[0-5])"
@@ -204,7 +219,7 @@ USER = r"[A-Za-z_][A-Za-z0-9_.-]{0,31}"
 PUBLIC_KEY = r"(ssh|ecdsa|sk-ssh|sk-ecdsa)-[a-z0-9@.-]+ [A-Za-z0-9+/=]{16,}"
 
 Name = Annotated[str, NAME]
-NodeKey = Annotated[str, HOST_NAME, KEY]  # not a reference that rules check
+NodeKey = Annotated[str, HOST_NAME, KEY]  # the name of a node that the rule `nodes_exist` does not check
 NodeName = Annotated[str, HOST_NAME, NODE]
 Port = Annotated[int, Field(ge=1, le=65535, strict=True)]
 IPAddress = IPv4Address | IPv6Address

@@ -1,4 +1,4 @@
-"""Check that the files and directories in a topology exist."""
+"""Check that the files and directories that a topology names exist."""
 
 from collections.abc import Iterator
 from pathlib import Path
@@ -13,7 +13,7 @@ ARMOR = b"-----BEGIN PGP PUBLIC KEY BLOCK-----"  # RFC 9580 section 6.2
 
 
 def resolve_path(topology: Path, name: str) -> Path:
-    """Return the path of a file in the topology: relative to the topology file, with ~ for the home directory."""
+    """Return the path of a file that the topology names. It is relative to the topology file; ~ is expanded."""
     try:
         return topology.parent / Path(name).expanduser()
     except RuntimeError:  # ~user for an unknown user
@@ -21,7 +21,7 @@ def resolve_path(topology: Path, name: str) -> Path:
 
 
 def missing_files(topology: Topology, path: Path) -> Iterator[Problem]:
-    """Report files that do not exist. path: the topology file."""
+    """Report files that the topology names but that do not exist. `path` is the topology file."""
     for name, web in topology.web.items():
         if web.site and not exists(resolve_path(path, web.site), folder=True):
             hint = f"create {resolve_path(path, web.site)}, or omit `site` for a default page"
@@ -61,7 +61,7 @@ def error_pages(topology: Topology, path: Path) -> Iterator[Problem]:
 
 
 def certificate_files(topology: Topology) -> Iterator[tuple[FieldPath, str]]:
-    """Yield each certificate and key in the topology."""
+    """Yield the field path and the file name of each certificate and key that the topology names."""
     for at, _, _, certificate in server_certificates(topology):
         for field in ("certificate", "key"):
             if name := getattr(certificate, field):
@@ -81,7 +81,7 @@ def certificate_files(topology: Topology) -> Iterator[tuple[FieldPath, str]]:
 
 
 def ssh_settings(topology: Topology) -> Iterator[tuple[FieldPath, Ssh]]:
-    """Yield each place that can have a private key."""
+    """Yield the cluster's and each node's SSH settings with their path. Each of them can name a private key."""
     yield ("ssh",), topology.ssh
     yield from ((("nodes", name, "ssh"), node.ssh) for name, node in topology.nodes.items())
 

@@ -21,7 +21,8 @@ class ServerCertificate(Model):
         description="Your own certificate with its chain (PEM), instead of one from the cluster's CA.",
     )
     key: FilePath | None = Field(
-        default=None, description="Its private key (PEM), plain or encrypted with ansible-vault."
+        default=None,
+        description="Private key (PEM) for `certificate`. The file can be plain, or encrypted with ansible-vault.",
     )
     acme: bool = Field(
         default=False, description="Whether the certificate comes from the ACME service in section `certificates`."
@@ -33,28 +34,29 @@ class Tls(ServerCertificate):
 
     certificates: tuple[ServerCertificate, ...] = Field(
         default=(),
-        description="Additional certificates. Clients get the one for the name that they ask for (SNI), and the "
-        "certificate above for all other names.",
+        description="Additional certificates. A client gets the certificate that has the name it asks for (SNI). "
+        "For all other names, it gets the main certificate of `tls`.",
     )
     minimum: Literal["1.2", "1.3"] = Field(default="1.2", description="Minimum version of TLS.")
 
     @property
     def all_certificates(self) -> tuple[ServerCertificate, ...]:
-        """Return all certificates; the first is for names that no other one has."""
+        """Return all certificates. The first is the default for names that no other certificate has."""
         return (self, *self.certificates)
 
 
 class Route(Model):
-    """Requests that go to another backend than the rest: those for these hosts and these paths."""
+    """A rule that sends the requests for certain hosts and paths to their own backend."""
 
     hosts: Annotated[tuple[NamePattern, ...], Field(min_length=1)] | None = Field(
         default=None,
-        description="Host names, such as api.example.com or *.example.com. Default: all. In mode tcp, the name "
-        "that the client sends with TLS (SNI).",
+        description="Host names that the route matches, for example `api.example.com` or `*.example.com`. In mode "
+        "`tcp`, they are compared with the name that the client sends with TLS (SNI). Default: all hosts.",
     )
     paths: Annotated[tuple[UrlPath, ...], Field(min_length=1)] | None = Field(
         default=None,
-        description="Beginnings of paths: /api matches /api and /api/v1, and not /apis. Default: all.",
+        description="Path prefixes that the route matches. For example, `/api` matches `/api` and `/api/v1`, but "
+        "not `/apis`. Default: all paths.",
     )
     backend: Name = Field(description="Backend that receives the requests.")
 
@@ -79,16 +81,18 @@ class Frontend(Model):
     )
     routes: tuple[Route, ...] = Field(
         default=(),
-        description="Backends for certain hosts and paths. The most specific route applies, in any order: first "
-        "the host, then the longest path.",
+        description="Backends for certain hosts and paths. The order of the list does not matter: the route with "
+        "the most specific host applies, and among those the route with the longest path.",
     )
     tls: Tls | None = Field(
-        default=None, description="Use TLS. An empty map uses a certificate of the cluster's CA."
+        default=None,
+        description="TLS settings. With an empty map (`{}`), the frontend uses a certificate from the cluster's "
+        "CA. Default: no TLS.",
     )
     limit: Rate | None = Field(
         default=None,
-        description="Maximum rate of requests from one client address, such as 100/10s. More get status 429. In "
-        "mode tcp, the rate of new connections.",
+        description="Maximum rate of requests from one client address, for example `100/10s`. Requests above this "
+        "rate get status 429. In mode `tcp`, the limit applies to new connections.",
     )
     accept_proxy: bool = Field(
         default=False,
@@ -97,6 +101,6 @@ class Frontend(Model):
     )
     config: ConfigLines | None = Field(
         default=None,
-        description="Your own lines for the frontend: in its section of haproxy.cfg, or in its `server` blocks of "
-        "nginx.conf. The software checks them before they are used.",
+        description="Your own configuration lines for the frontend. They are added to its section of haproxy.cfg, "
+        "or to its `server` blocks of nginx.conf. haproxy or nginx checks the lines before they are used.",
     )

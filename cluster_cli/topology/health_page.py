@@ -7,7 +7,7 @@ DEFAULT_HEALTH_PATH = "/healthz"
 
 
 def health_path(topology: Topology, backend: Backend) -> str:
-    """Return the health page of a backend's web service, or the usual path if the cluster does not manage it."""
+    """Return the health page of a backend's web service, or /healthz if the cluster does not manage it."""
     return managed_health_path(topology, backend) or DEFAULT_HEALTH_PATH
 
 

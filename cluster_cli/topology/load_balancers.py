@@ -29,11 +29,13 @@ class VirtualIp(Model):
     )
     interface: Interface | None = Field(
         default=None,
-        description="Interface that gets the address. Default: the one with the node's address in its network. "
-        "Required outside the networks of the topology.",
+        description="Interface that gets the virtual IP. Default: the interface that has the node's address in "
+        "the same network. Required if the virtual IP is outside the networks of the topology.",
     )
     prefix: Annotated[int, Field(ge=1, le=128, strict=True)] | None = Field(
-        default=None, description="Prefix length. Default: that of its network, or a single address."
+        default=None,
+        description="Prefix length. Default: that of the network that contains the address. Outside the networks "
+        "of the topology, the default is 32 for IPv4 and 128 for IPv6.",
     )
     prefer: NodeKey | None = Field(
         default=None, description="Node that holds the address when all nodes are healthy."
@@ -43,7 +45,8 @@ class VirtualIp(Model):
         description="Virtual router ID (VRID), unique in the network. Default: the last octet of the address.",
     )
     config: ConfigLines | None = Field(
-        default=None, description="Your own lines for its `vrrp_instance` block of keepalived.conf."
+        default=None,
+        description="Your own lines for the `vrrp_instance` block of this virtual IP in keepalived.conf.",
     )
 
 
@@ -64,8 +67,9 @@ class Vrrp(Model):
     )
     notify: ProgramPath | None = Field(
         default=None,
-        description="Your program on the nodes that moves addresses by the API of a cloud. It is called with "
-        "INSTANCE, the name of the virtual IP, its new state (MASTER, BACKUP, FAULT, STOP) and the priority.",
+        description="Path of your own program on the nodes, which keepalived calls at each state change, for "
+        "example to move the address through the API of a cloud. Its arguments are the word `INSTANCE`, the name "
+        "of the virtual IP, the new state (`MASTER`, `BACKUP`, `FAULT` or `STOP`) and the priority.",
     )
     config: ConfigLines | None = Field(
         default=None,
@@ -79,7 +83,9 @@ class Stats(Model):
 
     port: Port = Field(default=8404, description="Port on the node's own address.")
     allow: tuple[AnySubnet, ...] = Field(
-        default=(), description="Networks with access, besides operators. Default: the cluster's nodes."
+        default=(),
+        description="Networks that can read the statistics, besides the networks of operators. Default: the "
+        "cluster's nodes.",
     )
 
 
@@ -87,9 +93,9 @@ class LoadBalancer(Model):
     """One or more nodes that share virtual IPs and distribute traffic."""
 
     engine: Literal["haproxy", "nginx"] = Field(default="haproxy", description="Load balancing software.")
-    nodes: Annotated[NodeList, Field(max_length=16)] = Field(description="Nodes it runs on.")
+    nodes: Annotated[NodeList, Field(max_length=16)] = Field(description="Nodes that run the load balancer.")
     virtual_ips: tuple[VirtualIp, ...] = Field(
-        default=(), description="Virtual IPs. With two that prefer different nodes, both nodes are active."
+        default=(), description="Virtual IPs. If two of them prefer different nodes, both nodes receive traffic."
     )
     vrrp: Vrrp = Field(default_factory=Vrrp, description="VRRP settings.")
     frontends: dict[Name, Frontend] = Field(default={}, description="Ports that clients connect to.")
@@ -102,5 +108,5 @@ class LoadBalancer(Model):
     config: ConfigLines | None = Field(
         default=None,
         description="Your own sections for the end of haproxy.cfg, or lines for the `http` block of nginx.conf. "
-        "The software checks them before they are used.",
+        "haproxy or nginx checks them before they are used.",
     )

@@ -22,7 +22,7 @@ Tenant = Annotated[str, TextFormat(r"[A-Za-z0-9!_.*'()-]+", "a tenant", "such as
 
 
 class Endpoint(Model):
-    """An external system that also receives all logs. Authentication: user and password, API key, or token."""
+    """An external system that also receives all logs. It can require a password, an API key or a token."""
 
     elasticsearch: Url | None = Field(
         default=None, description="URL of Elasticsearch or OpenSearch, without `/_bulk`."
@@ -30,10 +30,10 @@ class Endpoint(Model):
     loki: Url | None = Field(default=None, description="URL of Loki, without `/loki/api/v1/push`.")
     index: Index | None = Field(
         default=None,
-        description="Index or data stream of Elasticsearch, with the date of the record in UTC. Default: "
-        "cluster-%Y.%m.%d.",
+        description="Index or data stream of Elasticsearch. `%Y`, `%m` and `%d` stand for the date of the record "
+        "in UTC. Default: `cluster-%Y.%m.%d`.",
     )
-    tenant: Tenant | None = Field(default=None, description="Tenant of Loki, if it has several.")
+    tenant: Tenant | None = Field(default=None, description="Tenant ID, for a Loki with several tenants.")
     ca: FilePath | None = Field(
         default=None,
         description="File with the CA certificate of the endpoint. Default: the CAs that the node trusts.",
@@ -49,12 +49,12 @@ class Endpoint(Model):
 
     @property
     def url(self) -> str:
-        """Return its URL."""
+        """Return the URL of the endpoint."""
         return self.elasticsearch or self.loki or ""
 
     @property
     def kind(self) -> str:
-        """Return the name of its protocol, which is also the field with the URL."""
+        """Return "elasticsearch" or "loki", which is also the name of the field with the URL."""
         return "elasticsearch" if self.elasticsearch else "loki"
 
     @property
@@ -79,8 +79,12 @@ class Logs(Model):
         "sudo and configuration changes last. Default: no limit.",
     )
     queue: Size = Field(
-        default="1g", description="Maximum disk space on a node for the logs of each unreachable receiver."
+        default="1g",
+        description="Maximum disk space that a node uses to queue its logs for a receiver that is unreachable. "
+        "The limit applies to each receiver separately.",
     )
     ship: dict[Name, Endpoint] = Field(
-        default={}, description="External systems that also receive all new logs, from each receiver."
+        default={},
+        description="External systems that also receive all new logs, by name. Each receiver forwards its logs "
+        "to them.",
     )

@@ -65,8 +65,8 @@ class Ssh(Model):
     user: UserName | None = Field(default=None, description="User to log in as. Default: admin.")
     host: SshHost | None = Field(
         default=None,
-        description="Where the control machine connects, if it is not the node's address, such as a translated "
-        "(floating) address: host or host:port.",
+        description="Host to which the control machine connects with SSH, if it is not the node's address; for "
+        "example, a floating (NAT) address. The format is `host` or `host:port`.",
     )
     port: Port | None = Field(default=None, description="Port of the SSH server. Default: 22.")
     key: FilePath | None = Field(
@@ -77,12 +77,13 @@ class Ssh(Model):
     sudo: bool | None = Field(default=None, description="Whether the user becomes root with sudo. Default: true.")
     host_key: HostKey | None = Field(
         default=None,
-        description="Expected host key, as in known_hosts (ssh-ed25519 AAAA...). Default: the key of the first "
-        "connection.",
+        description="Expected SSH host key, in the format of known_hosts (`ssh-ed25519 AAAA...`). Default: the "
+        "key that the node presents at the first connection.",
     )
 
 
-Release = Literal["bookworm", "trixie", "sid"]  # of Debian: 12, 13, and the unstable one
+# Debian 12, Debian 13, and Debian unstable.
+Release = Literal["bookworm", "trixie", "sid"]
 
 
 class Lab(Model):
@@ -111,11 +112,14 @@ class Node(Model):
         default=None, description="IPv6 address of the node in `network.ipv6_subnet`."
     )
     site: Name | None = Field(default=None, description="Location, such as a rack, a room or a datacenter.")
-    weight: Weight = Field(default=1, description="Weight as a backend server; 0 sends it no traffic.")
+    weight: Weight = Field(
+        default=1, description="Weight of the node as a server of backends. With 0, it gets no traffic."
+    )
     drained: bool = Field(
         default=False,
         description="Whether load balancers send the node no new requests, whatever its weight. A drained load "
-        "balancer gets virtual IPs only if no other can hold them. `cluster node drain` sets it.",
+        "balancer node gets virtual IPs only if no other node can hold them. `cluster node drain` sets "
+        "this field.",
     )
     addresses: Addresses = Field(
         default_factory=Addresses,
@@ -124,9 +128,10 @@ class Node(Model):
     )
     interfaces: dict[Interface, NodeInterface] = Field(
         default={},
-        description="Network interfaces that the cluster configures (systemd-networkd). Others are not changed.",
+        description="Network interfaces that the cluster configures with systemd-networkd. Interfaces that are "
+        "not listed are not changed.",
     )
-    routes: tuple[Route, ...] = Field(default=(), description="Static routes over these interfaces.")
+    routes: tuple[Route, ...] = Field(default=(), description="Static routes over the interfaces in `interfaces`.")
     take_over: bool = Field(
         default=False,
         description="Whether the cluster takes over interfaces from ifupdown, NetworkManager or netplan. "
@@ -161,7 +166,8 @@ class Time(Model):
     servers: NodeList = Field(description="Nodes that are time servers of the other nodes.")
     upstream: tuple[HostName, ...] = Field(
         default=(),
-        description="External time servers. Without any, the clocks of existing machines drift together.",
+        description="External time servers. Without any, the clocks of existing machines agree with each other, "
+        "but drift away from the true time.",
     )
 
 
@@ -171,7 +177,8 @@ class Topology(Model):
     name: Name = Field(description="Name of the cluster.")
     provider: Literal["podman", "docker", "existing"] = Field(
         default="existing",
-        description="Container engine that creates the nodes of a lab, or existing for your own machines.",
+        description="`podman` or `docker` creates the nodes as containers (a lab). `existing` uses your own "
+        "machines.",
     )
     network: Network = Field(default_factory=Network, description="The network of the nodes.")
     networks: Networks = Field(
@@ -182,7 +189,8 @@ class Topology(Model):
     lab: Lab = Field(default_factory=Lab, description="Settings of lab nodes.")
     nodes: Annotated[dict[NodeKey, Node], Field(min_length=1)] = Field(description="The nodes, by name.")
     node_defaults: Node = Field(
-        default_factory=Node, description="Settings of every node that does not have its own."
+        default_factory=Node,
+        description="Default settings of all nodes. A setting of a node overrides its default.",
     )
     system: System = Field(default_factory=System, description="Operating system settings of all nodes.")
     time: Time | None = Field(default=None, description="Time synchronisation.")
@@ -197,11 +205,14 @@ class Topology(Model):
     )
     own_files: OwnFiles = Field(
         default_factory=OwnFiles,
-        description="Copies of the files that a new control machine needs.",
+        description="Encrypted copies of the files that a new control machine needs: the topology, secrets, "
+        "certificate authorities and host keys.",
     )
     monitoring: Monitoring | None = Field(default=None, description="Metrics of all nodes, and alerts.")
     slo: Slo = Field(
-        default_factory=Slo, description="What clients may notice of a failure. `cluster drill` measures it."
+        default_factory=Slo,
+        description="Service level objectives: how much clients may notice of a failure. `cluster drill` "
+        "checks them.",
     )
     firewall: Firewall = Field(
         default_factory=Firewall,
@@ -218,7 +229,9 @@ class Topology(Model):
     audit: Audit | None = Field(default=None, description="Central collection of records of logins and commands.")
     logs: Logs | None = Field(default=None, description="Central collection of the logs of all nodes.")
     playbooks: dict[Name, Playbook] = Field(
-        default={}, description="Your own Ansible playbooks, by name. Those with the same place run in this order."
+        default={},
+        description="Your own Ansible playbooks, by name. Playbooks that run before or after the same stage run "
+        "in the order in which they are listed.",
     )
 
     @property

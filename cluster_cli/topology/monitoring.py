@@ -44,7 +44,7 @@ MailAddress = Annotated[
 class Webhook(Model):
     """A URL that receives alerts as JSON (Alertmanager's documentation, "webhook_config")."""
 
-    url: Url | None = Field(default=None, description="The URL.")
+    url: Url | None = Field(default=None, description="URL that receives the alerts.")
     url_secret: SecretName | None = Field(
         default=None, description="Name of the secret with the URL, instead of `url`."
     )
@@ -71,7 +71,7 @@ class Receiver(Model):
     webhook: Webhook | None = Field(default=None, description="A URL that receives alerts.")
     email: Email | None = Field(default=None, description="A mailbox that receives alerts.")
     severities: Annotated[tuple[Severity, ...], Field(min_length=1)] = Field(
-        default=("critical", "warning"), description="Severities of the alerts that it receives."
+        default=("critical", "warning"), description="Severities of the alerts that are sent to this receiver."
     )
     repeat: Annotated[int, Span("1m", "7d"), PlainSerializer(duration_text)] = Field(
         default=4 * HOUR, description="Interval at which notifications are repeated while an alert fires."
@@ -83,8 +83,8 @@ class Thresholds(Model):
 
     disk_percent: Percent = Field(
         default=85,
-        description="Used space or inodes of a file system that cause a warning. Used space is critical halfway "
-        "between this value and 100.",
+        description="Percentage of used space or inodes of a file system that causes a warning. The alert for "
+        "used space becomes critical halfway between this value and 100.",
     )
     memory_percent: Percent = Field(default=90, description="Maximum share of a node's memory in use.")
     clock_offset: Offset = Field(default=100, description="Maximum clock offset.")
@@ -93,25 +93,29 @@ class Thresholds(Model):
     )
     latency: Latency = Field(default=1000, description="Maximum mean response time of the servers of a backend.")
     connections_percent: Percent = Field(
-        default=85, description="Maximum share of the connections of a load balancer or database in use."
+        default=85,
+        description="Percentage of the connection limit of a load balancer or database above which an "
+        "alert fires.",
     )
     ahead: Ahead = Field(
         default=DAY,
-        description="Warn if a resource will run out within this time, by its trend in the last quarter of that "
-        "time. For connections and sessions, which change faster, a sixth of it.",
+        description="An alert fires if a resource is forecast to run out within this time. The forecast uses the "
+        "trend over a quarter of this time. Connections and sessions change faster, so a sixth of this time "
+        "applies to them.",
     )
 
 
 class Grafana(Model):
-    """Dashboards in Grafana. Debian does not have its package, which comes from a repository of yours."""
+    """Dashboards in Grafana. Debian has no package of Grafana, so you must provide a repository that has it."""
 
     nodes: Annotated[NodeList, Field(max_length=4)] | None = Field(
         default=None, description="Nodes that serve Grafana. Default: the monitoring nodes."
     )
     repository: Name | None = Field(
         default=None,
-        description="Name of the repository in `system.repositories` that has the package. It is used only for "
-        "Grafana, on these nodes. Default: the package sources of the nodes.",
+        description="Name of the repository in `system.repositories` that has the Grafana package. It is used "
+        "only for that package, and only on the nodes that serve Grafana. Default: the package sources of "
+        "the nodes.",
     )
 
 

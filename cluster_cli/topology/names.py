@@ -19,14 +19,14 @@ def domain(topology: Topology) -> str:
 
 @cached_per_topology
 def short_names(topology: Topology) -> Mapping[str, str]:
-    """Return the first label of each node that has a domain in its name, if no other node has it."""
+    """Return the first label of each node name that has a domain, unless another node has the same first label."""
     labels = Counter(node.partition(".")[0] for node in topology.nodes)
     first_labels = {node: node.partition(".")[0] for node in topology.nodes if "." in node}
     return {node: label for node, label in first_labels.items() if labels[label] == 1}
 
 
 def host_names(topology: Topology, node: str) -> tuple[str, ...]:
-    """Return the names of a node: the one in the topology, and the one with or without its domain."""
+    """Return the names of a node: its name in the topology, and the short or fully qualified form of that name."""
     if "." not in node:
         return (node, f"{node}.{domain(topology)}")
     return (node, short_names(topology)[node]) if node in short_names(topology) else (node,)
@@ -44,7 +44,7 @@ def host_entries(topology: Topology) -> list[dict[str, Any]]:
     """Return the names of every address: nodes, their addresses on separate networks, and virtual IPs.
 
     The name of a node resolves to its address on the cluster's network. Names such as lb1-management, lb1-service
-    and lb1-storage resolve to the others.
+    and lb1-storage resolve to its addresses on the separate networks.
     """
     suffix = domain(topology)
     nodes = [
@@ -84,7 +84,7 @@ def virtual_names(topology: Topology, balancer: LoadBalancer) -> tuple[list[str]
 
 
 def group_name(topology: Topology, database: str) -> str:
-    """Return the name of the group of a database's nodes, which is unique among clusters."""
+    """Return the name of a database's replication group. It includes the cluster's name, so that it is unique."""
     return f"{topology.name}-{database}"
 
 

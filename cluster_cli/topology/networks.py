@@ -62,10 +62,10 @@ class NodeInterface(Model):
     vlan: VlanId | None = Field(default=None, description="VLAN ID.")
     link: Interface | None = Field(default=None, description="Interface that carries the VLAN.")
     network: Literal["cluster", SeparateNetworkName] | None = Field(
-        default=None, description="Network in which this interface has the node's address."
+        default=None, description="Network that the interface is in. It gets the node's address in that network."
     )
     addresses: tuple[InterfaceAddress, ...] = Field(default=(), description="Additional addresses.")
-    dhcp: bool = Field(default=False, description="Whether it gets an address by DHCP.")
+    dhcp: bool = Field(default=False, description="Whether the interface gets an address by DHCP.")
     mtu: Mtu | None = Field(default=None, description="Maximum packet size in bytes. Default: unchanged.")
 
 

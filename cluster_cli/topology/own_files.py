@@ -11,6 +11,6 @@ class OwnFiles(Model):
 
     nodes: tuple[NodeName, ...] | None = Field(
         default=None,
-        description="Nodes that keep a copy, in addition to backup nodes. Default: the first three nodes if there "
-        "are no backup nodes; none in a lab.",
+        description="Nodes that keep a copy, in addition to the backup nodes. Default: the first three nodes. In "
+        "a lab, or if there are backup nodes, the default is no additional nodes.",
     )

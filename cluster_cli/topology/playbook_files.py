@@ -14,7 +14,7 @@ from cluster_cli.topology.files import resolve_path
 from cluster_cli.topology.model import Topology
 
 VARIABLES = ("group_vars", "host_vars")
-# Where Ansible looks for files, beside a playbook.
+# Directories next to a playbook in which Ansible looks for files.
 BESIDE = (
     *VARIABLES,
     *("collections", "files", "handlers", "library", "module_utils", "roles", "tasks", "templates", "vars"),
@@ -24,20 +24,20 @@ CLUSTERS = ("secrets.yml", "secrets.sops.yml", "access.jsonl")  # files that the
 VAULT = "$ANSIBLE_VAULT;"
 NAMED = re.compile(r"[\w./~-]*\w\.\w+")  # a word that can be the name of a file
 PLAYBOOK_DIR = re.compile(r"\{\{\s*playbook_dir\s*\}\}")
-LARGEST = 1 << 20  # bytes of a file that is read; others are only compared by size and time
+LARGEST = 1 << 20  # bytes; a larger file is not read, and is compared only by its size and modification time
 IMPORTS = {f"{prefix}import_playbook" for prefix in ("", "ansible.builtin.", "ansible.legacy.")}
 
 
 @dataclass(frozen=True)
 class Hosts:
-    """A part of the `hosts` of a play, with its line."""
+    """One host pattern from the `hosts` of a play, with its line number."""
 
     pattern: str
     line: int
 
 
 def hosts_of(playbook: Path) -> list[Hosts]:
-    """Return the parts of all `hosts` of a playbook. Raises ValueError with a reason if it is not a playbook."""
+    """Return the host patterns of all plays. Raises ValueError with the reason if the file is not a playbook."""
     text = playbook.read_text(encoding="utf-8")
     if text.startswith(VAULT):
         return []
@@ -54,7 +54,7 @@ def hosts_of(playbook: Path) -> list[Hosts]:
 
 
 def hosts_of_play(play: Any) -> Iterator[Hosts]:
-    """Yield the parts of the `hosts` of a play. Raises ValueError if it has none."""
+    """Yield the host patterns of a play. Raises ValueError if the play has no `hosts`, or has `vars_prompt`."""
     line = play.start_mark.line + 1
     keys = {key.value: value for key, value in play.value} if play.id == "mapping" else {}
     if "vars_prompt" in keys:
@@ -68,15 +68,15 @@ def hosts_of_play(play: Any) -> Iterator[Hosts]:
 
 
 def playbook_files(topology: Topology, path: Path) -> Iterator[Path]:
-    """Yield the files of all playbooks. path: the topology file."""
+    """Yield the files that the playbooks of the topology use. `path` is the topology file."""
     found = (used_files(resolve_path(path, each.file), path) for each in topology.playbooks.values())
     yield from dict.fromkeys(file for files in found for file in files)
 
 
 def used_files(playbook: Path, topology: Path) -> list[Path]:
-    """Return the playbook, the files beside it that Ansible finds by itself, and all files that these name.
+    """Return the playbook, the files next to it that Ansible finds by itself, and all files that those name.
 
-    Roles and variables beside the topology also belong to it.
+    Roles and variables next to the topology file are included too.
     """
     folders = [topology.parent / name for name in (*VARIABLES, "roles")]
     clusters = {topology, *(topology.parent / name for name in CLUSTERS)}
@@ -106,7 +106,7 @@ def named_files(file: Path, playbook_dir: Path) -> Iterator[Path]:
 
 
 def is_large(file: Path) -> bool:
-    """Return whether a file is not read."""
+    """Return whether a file is too large to be read."""
     return file.stat().st_size > LARGEST
 
 

@@ -13,11 +13,14 @@ StageName = Annotated[str, TextFormat("[a-z][a-z0-9_]*", "a stage", "such as web
 class Playbook(Model):
     """A playbook of the user, with its place among the stages."""
 
-    file: FilePath = Field(description="The playbook, relative to this file.")
+    file: FilePath = Field(description="Path of the playbook, relative to the topology file.")
     before: StageName | None = Field(
-        default=None, description="Stage before which it runs, such as web. Default: after all stages."
+        default=None,
+        description="Stage before which the playbook runs, for example `web`. Default: it runs after all stages.",
     )
-    after: StageName | None = Field(default=None, description="Stage after which it runs.")
+    after: StageName | None = Field(default=None, description="Stage after which the playbook runs.")
     nodes: NodeList | None = Field(
-        default=None, description="Nodes on which it may run, if its `hosts` names them. Default: all."
+        default=None,
+        description="Nodes to which the playbook is limited. It runs only on those that its `hosts` also matches. "
+        "Default: all nodes.",
     )

@@ -31,7 +31,7 @@ ADDRESSES = {
     "ip_v4_network": "is not an IPv4 network (its first address and a prefix, such as 10.0.0.0/24)",
 }
 ONLY_CLIENTS = "for clients, add `ipv6_address` to nodes and `ipv6_subnet` to the network"
-MOST_CHOICES = 12  # in a hint
+MOST_CHOICES = 12  # maximum number of choices that a hint lists
 LIMITS = {"ge": "at least", "gt": "more than", "le": "at most", "lt": "less than"}
 
 
@@ -44,7 +44,7 @@ class Problem:
     hint: str = ""
 
     def __str__(self) -> str:
-        """Return it as `path: message (hint)`."""
+        """Return the problem in the format `path: message (hint)`."""
         dotted = ".".join(label(step) for step in self.path)
         return (f"{dotted}: " if dotted else "") + self.message + (f" ({self.hint})" if self.hint else "")
 
@@ -69,7 +69,13 @@ def did_you_mean(word: str, choices: Iterable[str]) -> str:
 
 
 def explain(detail: ErrorDetails, path: FieldPath, valid_keys: Iterable[str]) -> Problem:
-    """Return a pydantic error as a problem. path: its place in the topology; valid_keys: for an unknown key."""
+    """Return a pydantic error as a problem.
+
+    Args:
+        detail: The error.
+        path: The place of the error in the topology.
+        valid_keys: The keys that are allowed there. They are used for the hint about an unknown key.
+    """
     kind, value = detail["type"], detail.get("input")
     context: dict[str, Any] = detail.get("ctx", {})
     if kind == "extra_forbidden":

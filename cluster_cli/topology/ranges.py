@@ -4,7 +4,7 @@ import re
 from ipaddress import ip_address
 
 RANGE = re.compile(r"\[(?P<first>[0-9]+|[a-z]):(?P<last>[0-9]+|[a-z])(:(?P<step>[0-9]+))?\]", re.ASCII)
-MAX_VALUES = 1000  # values of a range
+MAX_VALUES = 1000  # maximum number of values that one range may stand for
 
 
 def expand(text: str) -> list[str]:
@@ -26,7 +26,7 @@ def range_values(first: str, last: str, step: int) -> list[str]:
         raise ValueError(f"{text} mixes numbers and letters")
     start, end = (int(first), int(last)) if first.isdecimal() else (ord(first), ord(last))
     if end < start or step < 1:
-        raise ValueError(f"{text} is empty: the first must be the smallest")
+        raise ValueError(f"{text} is empty: its start is after its end, or its step is 0")
     if end - start > MAX_VALUES * step:
         raise ValueError(f"{text} stands for more than {MAX_VALUES} names")
     width = len(first) if first.startswith("0") else 0
@@ -34,7 +34,7 @@ def range_values(first: str, last: str, step: int) -> list[str]:
 
 
 def add_to_address(address: str, number: int) -> str:
-    """Return the address plus a number: 10.0.0.9 and 2 give 10.0.0.11. Return the text if it is not an address."""
+    """Return the address plus a number: for example, 10.0.0.9 plus 2 is 10.0.0.11. Other text is not changed."""
     try:
         return str(ip_address(address) + number)
     except ValueError:

@@ -24,7 +24,7 @@ def secret_references(topology: Topology) -> References:
 
 
 def marked_values(value: Any, kind: Any, mark: object, path: FieldPath) -> References:
-    """Yield the values inside `value` whose type has this mark. kind: the type of `value`."""
+    """Yield the values inside `value` whose type is annotated with `mark`. `kind` is the type of `value`."""
     kind = without_none(kind)
     if value is None or not has_mark(kind, mark):
         return
@@ -66,7 +66,7 @@ def field_types(model: type[Model]) -> dict[str, Any]:
 
 
 def without_none(kind: Any) -> Any:
-    """Return a type such as `Port | None` without None."""
+    """Return a type without its `| None`: for example, `Port` for `Port | None`."""
     others = [part for part in get_args(kind) if part is not NoneType]
     return others[0] if NoneType in get_args(kind) else kind
 

@@ -35,12 +35,13 @@ class Pin(Model):
     """The packages that a repository is used for."""
 
     packages: Annotated[tuple[PackagePattern, ...], Field(min_length=1)] = Field(
-        description="Packages to take from it, by name or pattern. Others are taken from it only if no other "
-        "repository has them."
+        description="Packages to install from this repository, by name or pattern. Other packages come from it "
+        "only if no other repository has them."
     )
     priority: Annotated[int, Field(ge=101, le=1001, strict=True)] = Field(
         default=990,
-        description="Priority of these packages (apt_preferences). Above 1000, older versions are installed too.",
+        description="APT priority of these packages (see apt_preferences(5)). With a priority above 1000, APT "
+        "also downgrades installed packages.",
     )
 
 
@@ -48,17 +49,22 @@ class Repository(Model):
     """A repository of Debian packages, and its signing key."""
 
     uri: Uri = Field(description="Address of the repository.")
-    suite: Suite = Field(description='Suite, such as bookworm; "./" for a repository without suites.')
+    suite: Suite = Field(description="Suite, for example `bookworm`. Use `./` for a repository without suites.")
     components: tuple[Component, ...] = Field(
         default=(), description="Components. Default: main, or none if the suite is a directory."
     )
-    signed_by: FilePath = Field(description="ASCII-armored public key (.asc), relative to this file.")
-    nodes: NodeList | None = Field(default=None, description="Nodes that use it. Default: all.")
+    signed_by: FilePath = Field(
+        description="File with the ASCII-armored public key (.asc) that signs the repository. The path is "
+        "relative to the topology file."
+    )
+    nodes: NodeList | None = Field(default=None, description="Nodes that use the repository. Default: all nodes.")
     pin: Pin | None = Field(
-        default=None, description="Packages to take from it. Default: all whose version is the newest."
+        default=None,
+        description="Packages to install from this repository. Default: every package of which it has the newest "
+        "version.",
     )
 
     @property
     def is_flat(self) -> bool:
-        """Return whether it is a directory of packages without suites (sources.list(5))."""
+        """Return whether the repository is flat: a directory of packages without suites (sources.list(5))."""
         return self.suite.endswith("/")

@@ -17,14 +17,19 @@ def schema() -> dict[str, Any]:
         for name, field in model.get("properties", {}).items():
             field["title"] = name
             tidy(field)
-            if "description" not in field:  # pydantic omits it if it is that of the model
+            # Pydantic omits a field's description if it equals the docstring of the field's model.
+            if "description" not in field:
                 field["description"] = document["$defs"][field["$ref"].rpartition("/")[2]]["description"]
-    document["patternProperties"] = {"^x-": {}}  # for anchors
+    document["patternProperties"] = {"^x-": {}}  # keys that only hold YAML anchors
     return {"$schema": DIALECT, **document, "title": "Topology of a cluster"}
 
 
 def tidy(field: dict[str, Any]) -> None:
-    """Write the default duration as text, remove an empty default, and refuse keys of another format."""
+    """Adjust the schema of a field for editors.
+
+    A default duration is written as text, an empty default is removed, and a map rejects keys that do not match
+    its pattern.
+    """
     if "patternProperties" in field:
         field["additionalProperties"] = False
     if "default" not in field:

@@ -30,8 +30,12 @@ class Opening(Model):
 
     port: Port = Field(description="Port to open.")
     protocol: Literal["tcp", "udp"] = Field(default="tcp", description="Protocol.")
-    sources: tuple[AnySubnet, ...] = Field(default=(), description="Networks that can use it. Default: any.")
-    nodes: tuple[NodeName, ...] = Field(default=(), description="Nodes on which it is open. Default: all.")
+    sources: tuple[AnySubnet, ...] = Field(
+        default=(), description="Networks that can connect to the port. Default: any address."
+    )
+    nodes: tuple[NodeName, ...] = Field(
+        default=(), description="Nodes on which the port is open. Default: all nodes."
+    )
 
 
 class Firewall(Model):
@@ -40,8 +44,8 @@ class Firewall(Model):
     enabled: bool = Field(default=True, description="Whether the firewall is enabled.")
     operators: tuple[AnySubnet, ...] = Field(
         default=(),
-        description="Source networks of control machines and operators. Default: this machine in a lab, otherwise "
-        "the management network or the cluster's network.",
+        description="Networks from which control machines and operators connect. Default in a lab: the machine "
+        "that runs the lab. Default otherwise: the management network, or the cluster's network if there is none.",
     )
     clients: tuple[AnySubnet, ...] = Field(
         default=(), description="Networks that can use the frontends, besides operators. Default: any."
@@ -49,8 +53,8 @@ class Firewall(Model):
     open: tuple[Opening, ...] = Field(default=(), description="Open ports of your own software.")
     rollback: Annotated[int, Span("5s", "10m"), PlainSerializer(duration_text)] = Field(
         default=30_000,
-        description="Time after which new rules are rolled back unless the control machine can reconnect. For new "
-        "interfaces, it is twice as long.",
+        description="Time after which new firewall rules are rolled back unless the control machine can "
+        "reconnect. Changes of network interfaces are rolled back after twice this time.",
     )
 
 
@@ -71,7 +75,8 @@ class Certificates(Model):
     """TLS certificates."""
 
     life: Life = Field(
-        default=90 * DAY, description="Lifetime of certificates. They are renewed in its last third."
+        default=90 * DAY,
+        description="Lifetime of certificates. A certificate is renewed in the last third of its lifetime.",
     )
     acme: Acme | None = Field(default=None, description="ACME service for frontends with `tls.acme`.")
 
@@ -83,7 +88,7 @@ class Updates(Model):
     start: TimeOfDay = Field(default="02:00", description="Start of the update window, in the nodes' time zone.")
     span: Window = Field(
         default=4 * HOUR,
-        description="Length of the update window. Redundant nodes are updated in turns.",
+        description="Length of the update window. The nodes of a redundant service take turns within it.",
     )
     reboot: bool = Field(
         default=False, description="Whether a node reboots during its turn if an update requires it."
@@ -106,11 +111,13 @@ class Operator(Model):
     """A person who can log in to the nodes."""
 
     role: Literal["admin", "operator", "read-only"] = Field(
-        description="admin: root with sudo; operator: view the state, and restart, reload or drain services; "
-        "read-only: view the state."
+        description="What the person may do. `admin` can become root with sudo. `operator` can view the state, "
+        "and restart, reload or drain services. `read-only` can only view the state."
     )
     keys: tuple[PublicKey, ...] = Field(
-        default=(), description="Public SSH keys for logins. Default: only certificates (`cluster access`)."
+        default=(),
+        description="Public SSH keys with which the person can log in. Default: none; the person logs in only "
+        "with certificates from `cluster access`.",
     )
 
 

@@ -10,7 +10,15 @@ from cluster_cli.topology.references import node_references
 def shared_nodes(
     topology: Topology, section: str, fields: Container[str], services: Container[str], what: str
 ) -> Iterator[Problem]:
-    """Report nodes of two services. fields: with nodes that run them; services: their names; what: one of them."""
+    """Report each node that is in two services of a section.
+
+    Args:
+        topology: The topology to check.
+        section: The section of the services, for example "caches".
+        fields: The fields of a service that list the nodes that run it.
+        services: The names of the services to compare.
+        what: The word for one such service in the message, for example "cache".
+    """
     owner: dict[str, str] = {}
     for path, node in node_references(topology):
         if path[0] == section and path[1] in services and path[2] in fields:

@@ -20,20 +20,22 @@ from cluster_cli.topology.fields import (
 class Server(Model):
     """A server of a backend: on a node, or at an address outside of the cluster."""
 
-    node: NodeName | None = Field(default=None, description="Node that it runs on.")
+    node: NodeName | None = Field(default=None, description="Node that runs the server.")
     address: ServerAddress | None = Field(
         default=None,
-        description="Address or name of a server that is not in this topology. Names need engine haproxy, which "
-        "follows their changes in DNS.",
+        description="Address or host name of a server that is not in this topology. A host name needs engine "
+        "`haproxy`, which follows changes of the name in DNS.",
     )
-    port: Port | None = Field(default=None, description="Its port. Default: the port of the backend.")
+    port: Port | None = Field(default=None, description="Port of the server. Default: the port of the backend.")
     weight: Weight | None = Field(
-        default=None, description="Its share of the traffic. Default: the weight of the node, or 1."
+        default=None,
+        description="Weight of the server, which sets its share of the traffic. Default: the weight of its node, "
+        "or 1 for a server outside the cluster.",
     )
     options: ServerOptions | None = Field(
         default=None,
-        description="Your own parameters for its `server` line of haproxy or nginx, such as `maxconn 100` or "
-        "`max_conns=100`.",
+        description="Your own parameters for the `server` line of this server, for example `maxconn 100` for "
+        "haproxy or `max_conns=100` for nginx.",
     )
 
 
@@ -42,13 +44,14 @@ class ServerTls(Model):
 
     name: HostName | None = Field(
         default=None,
-        description="Name in the certificates of the servers. It is also sent to them (SNI). Required if they are "
-        "verified.",
+        description="Name that the certificates of the servers must have. It is also sent to the servers (SNI). "
+        "Required if `verify` is true.",
     )
     verify: bool = Field(default=True, description="Whether the certificates of the servers are verified.")
     authority: FilePath | None = Field(
         default=None,
-        description="CA certificate (PEM) that signed them. Default: the CAs that the system trusts.",
+        description="File with the certificate (PEM) of the CA that signed the certificates of the servers. "
+        "Default: the CAs that the system trusts.",
     )
 
 
@@ -69,5 +72,10 @@ class Check(Model):
     )
     interval: Milliseconds = Field(default=1000, description="Interval between checks.")
     timeout: Milliseconds = Field(default=500, description="Timeout of a check.")
-    fall: Count = Field(default=2, description="Failed checks after which a server is down.")
-    rise: Count = Field(default=2, description="Successful checks after which it is up again.")
+    fall: Count = Field(
+        default=2, description="Number of consecutive failed checks after which a server is considered down."
+    )
+    rise: Count = Field(
+        default=2,
+        description="Number of consecutive successful checks after which a server is considered up again.",
+    )

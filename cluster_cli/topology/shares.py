@@ -7,11 +7,12 @@ from pydantic import Field
 from cluster_cli.topology.base import Model, NodeList
 from cluster_cli.topology.fields import AnySubnet, Name, NodeName, TextFormat
 
-FOLDER = "/var/lib/cluster-shares"  # of the copies, on their nodes
+FOLDER = "/var/lib/cluster-shares"  # directory in which a node keeps its copies (GlusterFS bricks) of shares
 MANAGEMENT_PORT, NFS_PORT = 24007, 2049  # registered for GlusterFS and NFS
-# Each copy has a port of its own. A restarted one gets another port, because the old one is blocked for a minute.
+# Each copy (brick) has its own port. A restarted brick gets another port, because the old port is blocked for a
+# minute.
 COPY_PORTS = range(49152, 49160)
-MAX_SHARES = len(COPY_PORTS) // 2  # on one node
+MAX_SHARES = len(COPY_PORTS) // 2  # maximum number of shares on one node
 
 MountPath = Annotated[
     str,
@@ -23,9 +24,11 @@ MountPath = Annotated[
 
 
 class Mount(Model):
-    """Mount on nodes of the cluster."""
+    """Where nodes of the cluster mount a share."""
 
-    path: MountPath = Field(description="Directory with the files. It must be empty or missing.")
+    path: MountPath = Field(
+        description="Directory at which the share is mounted. It must be empty, or not exist yet."
+    )
     nodes: NodeList = Field(description="Nodes that mount the share.")
 
 
@@ -42,10 +45,10 @@ class Share(Model):
     nodes: NodeList = Field(description="Nodes that keep a copy of all files: three, or two with an `arbiter`.")
     arbiter: NodeName | None = Field(
         default=None,
-        description="Node that keeps only the names of the files. With it, two copies have a majority after the "
-        "loss of one.",
+        description="Node that keeps only the names of the files, and not their content. With an arbiter, a share "
+        "with two copies still has a majority after one node fails.",
     )
-    mount: Mount | None = Field(default=None, description="Mount on nodes of the cluster.")
+    mount: Mount | None = Field(default=None, description="Where nodes of the cluster mount the share.")
     nfs: Nfs | None = Field(default=None, description="Access for clients outside the cluster. Default: none.")
 
     @property

@@ -1,6 +1,6 @@
-"""Expand the shorthand of a file: ranges of nodes, defaults for nodes, and keys for anchors.
+"""Expand the shorthand of a topology file: ranges of nodes, `node_defaults`, and `x-` keys for YAML anchors.
 
-Expanded values keep the position of the shorthand, for messages.
+An expanded value keeps the position of its shorthand in the file, so that messages point to the right line.
 """
 
 from dataclasses import replace
@@ -16,12 +16,16 @@ from cluster_cli.topology.syntax import Parts, Position, Tree, read
 
 EXTENSION = "x-"  # top-level keys for anchors, as in Compose files
 DEFAULTS = "node_defaults"
-COUNTED = {"address", "ipv6_address", "addresses"}  # addresses of a range of nodes count up
+# In a range of nodes, these fields increase by one from node to node.
+COUNTED = {"address", "ipv6_address", "addresses"}
 LocatedProblems = list[tuple[Position, Problem]]
 
 
 def read_expanded(text: str) -> tuple[Tree, LocatedProblems]:
-    """Return the tree of a file with expanded shorthand, and minor problems. Raises UnreadableError."""
+    """Return the tree of a file with expanded shorthand, and the problems that did not stop the parser.
+
+    Raises UnreadableError if the text cannot be parsed.
+    """
     tree, problems = read(text)
     expanded_tree, range_problems = expanded(tree)
     return expanded_tree, [*problems, *range_problems]
@@ -55,7 +59,7 @@ class Ranges:
         self.problems: LocatedProblems = []
 
     def value(self, tree: Tree, kind: Any, path: FieldPath) -> Tree:
-        """Return a value with expanded ranges. kind: its type."""
+        """Return a value with expanded ranges. `kind` is the type of the value."""
         kind = without_none(kind)
         if not (has_mark(kind, NODE) or has_mark(kind, KEY)):
             return tree
@@ -104,7 +108,10 @@ class Ranges:
     def overlaid(
         self, old: tuple[Position, Tree], new: tuple[Position, Tree], name: str, path: FieldPath
     ) -> tuple[Position, Tree]:
-        """Return the entries of a range and of a single node in it as one. Two ranges must not overlap."""
+        """Merge the settings that a node gets from a range with its own, which have priority.
+
+        If both entries come from ranges, the overlap is recorded as a problem.
+        """
         (first, one), (position, other) = old, new
         if one.written and other.written:
             what = f"{name} is also in {one.written} in line {first.line}"
@@ -125,7 +132,11 @@ class Ranges:
     def one_of(
         self, tree: Tree, number: int, count: int, position: Position, path: FieldPath, inside: FieldPath = ()
     ) -> Tree:
-        """Return the settings of one node of a range: addresses count up, and ranges have the same length."""
+        """Return the settings of one node of a range of nodes.
+
+        The node has the index `number` among `count` nodes. Its addresses are increased by `number`. A range
+        inside the settings must have `count` values, of which the node gets the one at its index.
+        """
         if tree.parts:
             parts = {
                 key: (at, self.one_of(part, number, count, at, (*path, key), (*inside, key)))

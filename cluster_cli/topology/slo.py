@@ -24,7 +24,7 @@ class DrillWindow(Model):
 
 
 class Slo(Model):
-    """What clients may notice of a failure."""
+    """Service level objectives: how much clients may notice of a failure."""
 
     outage: Milliseconds = Field(
         default=15_000, description="Longest time in which no request of a client succeeds."
@@ -37,6 +37,7 @@ class Slo(Model):
     )
     drills: DrillWindow | None = Field(
         default=None,
-        description="Maintenance window for `cluster drill`. Outside of it, or with `--force`, a drill on "
-        "existing machines asks for the cluster's name. Labs need neither.",
+        description="Maintenance window for `cluster drill`. Outside the window, or with `--force`, a drill on "
+        "existing machines asks you to confirm with the cluster's name. Drills in a lab need no window and no "
+        "confirmation.",
     )

@@ -21,7 +21,8 @@ from cluster_cli.topology.walks import backends
 
 Sources = tuple[IPNetwork, ...]
 SourcesByNetwork = Mapping[NetworkName, Sources]  # source networks of a port, by the network on which they arrive
-Ports = Mapping[tuple[str, int], tuple[str, ...]]  # names of nodes, by a node (or a host of a URL) and its port
+# The nodes that connect to a port. The key is the target (a node, or the host of a URL) and its port.
+Ports = Mapping[tuple[str, int], tuple[str, ...]]
 ANYONE: Sources = (IPv4Network("0.0.0.0/0"),)
 ANYONE_BY_IPV6: Sources = (IPv6Network("::/0"),)
 
@@ -33,7 +34,7 @@ def balancers_using(topology: Topology, node: str, port: int) -> tuple[str, ...]
 
 @cached_per_topology
 def all_balancers_using(topology: Topology) -> Ports:
-    """Return the nodes of load balancers by the ports of nodes that they use in backends."""
+    """Return the load balancer nodes that connect to each backend port. The key is (node, port)."""
     users: dict[tuple[str, int], tuple[str, ...]] = {}
     for _, balancer, backend in backends(topology):
         for node, port in backend.node_ports:
@@ -51,7 +52,7 @@ def sites_using(topology: Topology, node: str, port: int) -> tuple[str, ...]:
 
 @cached_per_topology
 def all_sites_using(topology: Topology) -> Ports:
-    """Return the nodes of web servers by the host and port to which they forward requests."""
+    """Return the web nodes that forward requests to each upstream. The key is (host, port)."""
     users: dict[tuple[str, int], tuple[str, ...]] = {}
     for web in topology.web.values():
         if web.upstream:
@@ -87,9 +88,10 @@ def host_and_port(url: str) -> tuple[str, int]:
 def sources_by_address(
     topology: Topology, names: Iterable[str], sources_by_network: SourcesByNetwork
 ) -> Iterator[tuple[str, Sources, IPv4Address | None]]:
-    """Yield (node, sources, address) for each address with sources.
+    """Yield (node, sources, address) for each address of these nodes that has sources.
 
-    address: None if the node has the same one on all networks. Nodes with the same sources share one value.
+    The address is None if the node has the same address on all networks. Nodes with the same sources share one
+    tuple of sources.
     """
     addresses = {network: traffic_addresses(topology, network) for network in sources_by_network}
     joined: dict[tuple[NetworkName, ...], Sources] = {}
@@ -107,7 +109,7 @@ def sources_by_address(
 
 @cached_per_topology
 def clients(topology: Topology) -> Sources:
-    """Return the networks that can use the frontends: the configured ones and operators, or any."""
+    """Return the networks that can use the frontends: `firewall.clients` and operators, or by default any."""
     clients = topology.firewall.clients
     return (*clients, *operators(topology)) if clients else anyone(topology)
 
@@ -166,7 +168,7 @@ def nodes(topology: Topology, names: tuple[str, ...], network: NetworkName = "cl
 
 @cached_per_topology
 def numbered_addresses(topology: Topology, network: NetworkName) -> Mapping[str, tuple[int, IPv4Network]]:
-    """Return the position and the address of each node in the topology."""
+    """Return, by node, the node's index in the topology and its address on a network."""
     address_of = traffic_addresses(topology, network)
     return {name: (number, IPv4Network(address)) for number, (name, address) in enumerate(address_of.items())}
 
@@ -193,5 +195,8 @@ def collapsed(topology: Topology, *sources: Sources) -> list[str]:
 
 @cached_per_topology
 def collapsed_by_id(_: Topology) -> dict[tuple[int, ...], tuple[tuple[Sources, ...], list[str]]]:
-    """Return the cache of `collapsed` by IDs of sources. It also keeps the sources, so the IDs stay unique."""
+    """Return the cache of `collapsed`, whose keys are the `id` of each tuple of sources.
+
+    The cache also keeps these tuples alive, so that Python does not reuse their IDs.
+    """
     return {}

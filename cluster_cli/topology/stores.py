@@ -37,7 +37,8 @@ Prefix = Annotated[
     Field(json_schema_extra={"examples": ["backups/shop"]}),
 ]
 Region = Annotated[str, TextFormat(r"[A-Za-z0-9-]+", "a region", "such as eu-central-1", 64)]
-BY_NAME = (".amazonaws.com", ".aliyuncs.com")  # stores with a host name for each bucket
+# S3 providers that have a host name for each bucket.
+BY_NAME = (".amazonaws.com", ".aliyuncs.com")
 
 
 class S3(Model):
@@ -51,11 +52,13 @@ class S3(Model):
     )
     bucket_lookup: Literal["dns", "path"] | None = Field(
         default=None,
-        description="Whether the bucket is part of the host name or of the path. Default: depends on the store.",
+        description="Whether the bucket is addressed in the host name (`dns`) or in the path (`path`). Default: "
+        "depends on the provider in `endpoint`.",
     )
     authority: FilePath | None = Field(
         default=None,
-        description="CA certificate of the store, if the system does not trust it; relative to this file.",
+        description="File with the CA certificate of the store, if the system does not trust that CA. The path is "
+        "relative to the topology file.",
     )
     access_key_id: SecretName = Field(description="Name of the secret with the access key ID.")
     secret_access_key: SecretName = Field(description="Name of the secret with the secret access key.")
@@ -63,9 +66,8 @@ class S3(Model):
     @property
     def lookup(self) -> Literal["dns", "path"]:
         """Return whether the bucket is part of the host name or of the path."""
-        by_name = (
-            self.endpoint.split(":")[1].endswith(BY_NAME) and "." not in self.bucket
-        )  # certificates cover one label
+        # A wildcard certificate covers only one label, so a bucket with a dot in its name must be in the path.
+        by_name = self.endpoint.split(":")[1].endswith(BY_NAME) and "." not in self.bucket
         return self.bucket_lookup or ("dns" if by_name else "path")
 
     def repository(self, cluster: str, node: str) -> str:

@@ -38,7 +38,8 @@ FLOAT = re.compile(r"[-+]?(\.[0-9]+|[0-9]+(\.[0-9]*)?)([eE][-+]?[0-9]+)?", re.AS
 UNQUOTED_RANGE = re.compile(r"[\w.-]*(\[\w+:\w+\])[\w.-]*", re.ASCII)
 LEADING_ZERO = re.compile(r"[-+]?0(o[0-7]+|x[0-9A-Fa-f]+|[0-9]+)", re.ASCII)
 PLAIN_TAGS = {f"tag:yaml.org,2002:{kind}" for kind in ("str", "seq", "map")}
-PARSER_MESSAGES = (  # (part of the parser's message, our message, hint); {line}: where the construct began
+# Each entry is (part of the parser's message, our message, hint). `{line}` is the line where the construct began.
+PARSER_MESSAGES = (
     ("character '\\t'", "a tab is not allowed here", "indent with spaces"),
     ("that cannot start any token", "this character cannot begin a value", "quote the text"),
     ("mapping values are not allowed", 'a ":" is not allowed here', "quote the text, or check the indentation"),
@@ -69,9 +70,13 @@ class Position:
 
 @dataclass(frozen=True)
 class Tree:
-    """A value of the file. plain: the Python value; size: number of values in it; parts: children with positions.
+    """A value of the file, with the positions of its parts.
 
-    written: the key in the file, if it is a range that stands for several.
+    Attributes:
+        plain: The value as plain Python data.
+        size: The number of values in it, including itself.
+        parts: The children of a map or list, each with its position.
+        written: The key as it is written in the file, if that key is a range that stands for several keys.
     """
 
     plain: Any
@@ -90,7 +95,7 @@ class Tree:
         return cls([tree.plain for _, tree in parts.values()], size_of(parts), parts)
 
     def over(self, other: "Tree") -> "Tree":
-        """Return the settings of both maps. Those of this one have priority."""
+        """Return this map merged with `other`. For a key that both have, the value of this map is used."""
         if not isinstance(self.plain, dict) or not isinstance(other.plain, dict):
             return self
         return replace(Tree.of({**other.parts, **self.parts}), written=self.written)
@@ -122,7 +127,10 @@ class UnreadableError(Exception):
 
 
 def read(text: str) -> tuple[Tree, list[tuple[Position, Problem]]]:
-    """Return the tree of `text`, and minor problems. Raises UnreadableError if the text cannot be parsed."""
+    """Return the tree of `text`, and the problems that did not stop the parser.
+
+    Raises UnreadableError if the text cannot be parsed.
+    """
     text = text.removeprefix("\ufeff").replace("\r\n", "\n").replace("\r", "\n")
     invalid = NON_PRINTABLE.search(text)
     if invalid:
@@ -155,7 +163,7 @@ def read(text: str) -> tuple[Tree, list[tuple[Position, Problem]]]:
 
 
 def parser_problem(message: str, line: int) -> Problem:
-    """Return the parser's message as a problem. line: where the incomplete construct begins."""
+    """Return the parser's message as a problem. `line` is the line where the incomplete construct begins."""
     for part, what, hint in PARSER_MESSAGES:
         if part in message:
             return Problem((), what.replace("{line}", str(line)), hint)

@@ -32,5 +32,5 @@ def text(template: str, name: str) -> str:
 
 
 def lab_net(name: str) -> str:
-    """Return the first three numbers of the default network of a lab with this name."""
+    """Return the first three octets of the default subnet of a lab with this name."""
     return str(lab_subnet(name).network_address).rpartition(".")[0]

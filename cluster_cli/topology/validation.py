@@ -11,13 +11,19 @@ from pydantic_core import ErrorDetails
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.problems import FieldPath, Problem, explain
 
-ROUNDS = 8  # removing a required value makes its parent invalid, and so on
+ROUNDS = 8  # maximum rounds of removing invalid parts: removing a required value makes its parent invalid too
 DECISIVE = {"name", "provider", "network", "networks", "ssh"}  # most rules depend on these
 
 
 @dataclass(frozen=True)
 class Salvage:
-    """The valid parts of a topology. topology: None if too little is left; removed: paths of invalid parts."""
+    """The valid parts of a topology, on which the rules can still run.
+
+    Attributes:
+        topology: The topology without its invalid parts; None if too little is left.
+        problems: The problems of the invalid parts.
+        removed: The paths of the invalid parts.
+    """
 
     topology: Topology | None
     problems: tuple[Problem, ...] = ()
@@ -38,7 +44,10 @@ class Salvage:
 
 
 def scope(path: FieldPath) -> FieldPath:
-    """Return the path of the parts that depend on the value at `path`: for main fields, the whole service."""
+    """Return the path of the part that depends on the value at `path`.
+
+    For a field at the first or second level of a service, this is the whole service.
+    """
     return path[:2] if len(path) in (3, 4) else path
 
 
@@ -100,7 +109,10 @@ def path_in_file(tree: Any, detail: ErrorDetails) -> FieldPath:
 
 
 def path_to_remove(tree: Any, detail: ErrorDetails) -> FieldPath:
-    """Return the path to remove for an error. A single entry of a list stays, as others would move."""
+    """Return the path to remove for an error.
+
+    For an entry of a list, the whole list is removed. Removing one entry would change the indexes of the others.
+    """
     path = path_in_file(tree, detail)
     if detail["type"] == "missing":
         path = path[:-1]

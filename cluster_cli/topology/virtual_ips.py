@@ -18,13 +18,14 @@ from cluster_cli.topology.fields import IPAddress
 from cluster_cli.topology.load_balancers import VirtualIp
 from cluster_cli.topology.model import Topology
 
-# The network of clients is first: virtual IPs outside all networks use it for their advertisements.
+# The service network, which clients use, is first. A virtual IP outside all networks is advertised in the first of
+# these networks that the topology has.
 NETWORK_NAMES: tuple[NetworkName, ...] = ("service", "cluster", "storage", "management")
 
 
 @dataclass(frozen=True)
 class NodeNetwork:
-    """A network in which nodes have addresses. addresses: by node."""
+    """A network of the topology, with the address of each node in it."""
 
     name: NetworkName | Literal["ipv6"]
     addresses: Mapping[str, IPAddress]
@@ -52,9 +53,9 @@ def network_containing(topology: Topology, address: IPAddress) -> NodeNetwork | 
 
 
 def vrrp_network(topology: Topology, vip: VirtualIp) -> NodeNetwork | None:
-    """Return the network of the advertisements for a virtual IP.
+    """Return the network in which VRRP advertises a virtual IP.
 
-    For IPv4, it is the network that contains the address, otherwise that of the clients.
+    For IPv4, this is the network that contains the address. If none does, it is the network that clients use.
     """
     if isinstance(vip.address, IPv6Address):  # nodes use their link-local addresses, so the subnet has no effect
         return NodeNetwork("ipv6", ipv6_addresses(topology), IPv6Network(vip.address))
@@ -68,9 +69,9 @@ def prefix_length(topology: Topology, vip: VirtualIp) -> int:
 
 
 def virtual_router_id(vip: VirtualIp) -> int:
-    """Return the virtual router ID (VRID) in VRRP. The default follows from the address: the last octet for IPv4.
+    """Return the virtual router ID (VRID) in VRRP. For IPv4, the default is the last octet of the address.
 
-    If that octet is 0, so is the result, which is not valid; `router_ids_are_unique` reports it.
+    If that octet is 0, the result is 0, which is not a valid ID. The rule `router_ids_are_unique` reports this.
     """
     number = int(vip.address)
     return vip.router_id or (number % 256 if vip.address.version == 4 else number % 255 + 1)

@@ -11,21 +11,24 @@ from cluster_cli.topology.fields import ApplicationUrl, ConfigLines, Folder, Por
 class Web(Model):
     """A web server on some nodes."""
 
-    nodes: NodeList = Field(description="Nodes it runs on.")
+    nodes: NodeList = Field(description="Nodes that run the web server.")
     engine: Literal["nginx", "apache"] = Field(default="nginx", description="Web server software.")
-    port: Port = Field(default=80, description="Port it listens on.")
-    health_path: UrlPath = Field(default="/healthz", description="Path of its health page.")
+    port: Port = Field(default=80, description="Port on which the web server listens.")
+    health_path: UrlPath = Field(
+        default="/healthz", description="URL path of the page that health checks request."
+    )
     site: Folder | None = Field(
         default=None,
-        description="Directory with your site, relative to this file. Default: a small page with the node's name.",
+        description="Directory with the files of your site, relative to the topology file. Default: a small page "
+        "with the node's name.",
     )
     upstream: ApplicationUrl | None = Field(
         default=None,
-        description="URL of an application that receives the requests, instead of a site, such as "
-        "http://127.0.0.1:3000, or grpc://127.0.0.1:50051 for gRPC without TLS.",
+        description="URL of an application to which the web server forwards requests, instead of serving `site`. "
+        "For example, `http://127.0.0.1:3000`, or `grpc://127.0.0.1:50051` for gRPC without TLS.",
     )
     config: ConfigLines | None = Field(
         default=None,
-        description="Your own lines for the `server` block of nginx.conf, or the `VirtualHost` of apache2.conf. "
-        "The software checks them before they are used.",
+        description="Your own lines for the `server` block of nginx.conf, or for the `VirtualHost` of "
+        "apache2.conf. nginx or Apache checks the lines before they are used.",
     )

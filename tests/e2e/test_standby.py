@@ -247,7 +247,7 @@ def test_a_replaced_node_that_returns_is_ignored(shop: Shop) -> None:
     shop.stack.on("rep1", "nft delete table inet cluster")  # as without a firewall
     wait_for(
         "the problem to be reported",
-        lambda: "is not a node of it" in " ".join(shop.stack.status()["problems"]),
+        lambda: "is not a node of the database" in " ".join(shop.stack.status()["problems"]),
         60,
     )
     done = cluster("up", shop.stack.folder, "--only", "database", "-n", "rep1", "-n", "free1", timeout=600)

@@ -10,7 +10,7 @@ from cluster_cli.topology.model import Topology
 def access_vars(cluster: Cluster, name: str) -> dict[str, Any]:
     """Return the operators and services of a node; empty if the topology has no section `access`.
 
-    A section without operators has an effect: it locks the accounts of earlier operators.
+    A section without operators still has an effect: it locks the accounts of former operators.
     """
     topology = cluster.topology
     if "access" not in topology.model_fields_set:

@@ -57,7 +57,7 @@ def copies(topology: Topology, backup: Backup, urgent: int) -> Iterator[Alert]:
 
 
 def files(backup: Backup, urgent: int) -> Iterator[Alert]:
-    """Yield the alerts about backups of files. The label `database` has the name of the files."""
+    """Yield the alerts about backups of files. In their metrics, the label `database` names the file set."""
     seconds = backup.overdue.files // SECOND
     yield Alert(
         "FilesOld",
@@ -81,7 +81,9 @@ def files(backup: Backup, urgent: int) -> Iterator[Alert]:
 def never_succeeded(kind: str, backup_nodes: Mapping[str, Iterable[str]]) -> str:
     """Return PromQL for backup nodes that never made a backup of a kind, or do not report it.
 
-    backup_nodes: by name of the database or files.
+    Args:
+        kind: The value of the label `kind`, for example "binlogs".
+        backup_nodes: The backup nodes of each database or file set, by its name.
     """
     return " or ".join(
         f'absent({LAST_BACKUP}{{database="{name}",instance="{node}",kind="{kind}"}})'

@@ -1,4 +1,7 @@
-"""Encrypted copies of the cluster's own files, on backup nodes or on other nodes."""
+"""Encrypted copies of the cluster's "own files": its topology, secrets, certificate authorities and host keys.
+
+Backup nodes keep these copies. Other nodes can keep them too.
+"""
 
 from collections.abc import Iterator, Mapping
 from typing import Any
@@ -8,7 +11,7 @@ from cluster_cli.contract.status import Answers, Status
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.problems import Problem
 
-COPIES = 3  # by default, if there are no backup nodes
+COPIES = 3  # default number of nodes that keep a copy if there are no backup nodes
 FOLDER = "/var/lib/cluster/own-files"
 QUESTION = f"ls {FOLDER} 2>/dev/null | tail -n 1"
 MISSING = "no node has a copy yet; cluster up stores it"
@@ -22,7 +25,7 @@ def copy_nodes(topology: Topology) -> tuple[str, ...]:
 
 
 def all_copy_nodes(topology: Topology) -> tuple[str, ...]:
-    """Return all nodes that keep a copy: the backup nodes, and others."""
+    """Return all nodes that keep a copy: the backup nodes, and the nodes from `copy_nodes`."""
     return (*(topology.backup.nodes if topology.backup else ()), *copy_nodes(topology))
 
 
@@ -35,12 +38,12 @@ def backup_nodes_are_not_listed(topology: Topology) -> Iterator[Problem]:
 
 
 def questions(topology: Topology, host: Host) -> dict[str, str]:
-    """Return the question for nodes with a copy."""
+    """Return the shell command that prints the newest copy, for the nodes from `copy_nodes`."""
     return {"own_files": QUESTION} if host.name in copy_nodes(topology) else {}
 
 
 def described(answers: Answers) -> dict[str, Any]:
-    """Return the id of the last copy by node; None if it has none or does not answer."""
+    """Return the ID of the newest copy on each node; None for a node that has no copy or does not answer."""
     outcomes = answers.to("own_files")
     names = {node: outcomes[node].stdout.strip() for node in copy_nodes(answers.topology) if node in outcomes}
     return {node: name.partition(".")[0] or None for node, name in names.items()}

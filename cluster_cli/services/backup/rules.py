@@ -10,7 +10,7 @@ from cluster_cli.topology.database_copies import backed_up, databases_backed_up_
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.problems import FieldPath, Problem, did_you_mean
 
-NO_DATA = ("dev", "proc", "run", "sys", "tmp")  # directories in /
+NO_DATA = ("dev", "proc", "run", "sys", "tmp")  # top-level directories without persistent data
 ROOT_PARTS = 2  # number of parts of a path such as /srv
 
 
@@ -18,18 +18,18 @@ def there_is_something_to_back_up(topology: Topology) -> Iterator[Problem]:
     """Report a section `backup` without databases or files."""
     backup = topology.backup
     if backup and not backup.files and not backed_up(topology):
-        what = "nothing in databases is backed up"
+        what = "there are no databases or files to back up"
         yield Problem(("backup",), what, "add a database, set `files`, or remove this section")
 
 
 def backup_nodes_hold_no_data(topology: Topology) -> Iterator[Problem]:
-    """Report backup nodes with data that is backed up. One failure could destroy both."""
+    """Report backup nodes that also hold data. One failure could destroy both the data and its backups."""
     nodes_by_name = {name: database.nodes for name, database in topology.databases.items()}
     nodes_by_name |= {name: snapshots.nodes for name, snapshots in snapshots_by_name(topology).items()}
     for i, node in enumerate(topology.backup.nodes if topology.backup else ()):
         for name, nodes in nodes_by_name.items():
             if node in nodes:
-                what = f"{node} holds data of {name}, so one failure could destroy both"
+                what = f"{node} holds data of {name}, so one failure could destroy both the data and its backups"
                 yield Problem(("backup", "nodes", i), what, "use another node")
 
 
@@ -53,7 +53,7 @@ def a_backup_node_has_one_engine(topology: Topology) -> Iterator[Problem]:
         engines = {name: each.engine for name, each in databases_backed_up_by(topology, node).items()}
         if len(set(engines.values())) > 1:
             databases = ", ".join(f"{name} ({engine})" for name, engine in engines.items())
-            what = f"{node} would back up {databases}, and the two servers cannot be installed together"
+            what = f"{node} would back up {databases}, and MariaDB and MySQL cannot be installed together"
             first = next(iter(engines))
             hint = f"use a backup node for each engine: databases: {first}: backup: {{nodes: [{node}]}}"
             yield Problem(("backup", "nodes", i), what, hint)
@@ -62,9 +62,9 @@ def a_backup_node_has_one_engine(topology: Topology) -> Iterator[Problem]:
 def every_backup_node_has_work(topology: Topology) -> Iterator[Problem]:
     """Report backup nodes that no database uses."""
     for i, node in enumerate(topology.backup.nodes if topology.backup else ()):
-        files = topology.backup and topology.backup.files  # all backup nodes fetch these
+        files = topology.backup and topology.backup.files  # every backup node backs up all file sets
         if backed_up(topology) and not files and not databases_backed_up_by(topology, node):
-            what = f"{node} would make no backups: every database names others"
+            what = f"{node} would make no backups: every database lists other backup nodes"
             yield Problem(("backup", "nodes", i), what, "remove it, or add it to the `backup` of a database")
 
 
@@ -72,12 +72,12 @@ def backups_have_backup_nodes(topology: Topology) -> Iterator[Problem]:
     """Report databases with a `backup`, if there are no backup nodes."""
     for name, database in topology.databases.items():
         if topology.backup is None and database.backup.model_fields_set and database.backup.enabled:
-            what = "there is no backup node for it"
+            what = "there is no backup node for this database"
             yield Problem(("databases", name, "backup"), what, "add a section `backup` with its nodes")
 
 
 def fetches_are_not_always_overdue(topology: Topology) -> Iterator[Problem]:
-    """Report limits for binary logs that are shorter than two intervals of their schedule."""
+    """Report an `overdue.binlogs` that is shorter than twice the interval at which binary logs are fetched."""
     for name, database in topology.databases.items():
         if topology.backup is None:
             continue
@@ -108,7 +108,7 @@ def files_are_not_on_backup_nodes(topology: Topology) -> Iterator[Problem]:
     for name, file_set in own_file_sets(topology).items():
         for i, node in enumerate(file_set.nodes):
             if topology.backup and node in topology.backup.nodes:
-                what = f"{node} makes the backups, so one failure could destroy both"
+                what = f"{node} makes the backups, so one failure could destroy both the files and their backups"
                 yield Problem(("backup", "files", name, "nodes", i), what, "name other nodes")
 
 

@@ -1,4 +1,4 @@
-"""Backups of databases and files, which backup nodes fetch, keep and test."""
+"""Backups of databases and files, which backup nodes download, keep and test."""
 
 from collections.abc import Iterator
 
@@ -63,7 +63,7 @@ BACKUP = Service(
         ),
         SecretDeclaration(
             backup_repository("<node>"),
-            "decrypts the backups on <node>, which are useless without it: `cluster backup keys`",
+            "decrypts the backups on <node>, which are useless without it; see `cluster backup keys`",
             password,
             needed=repositories,
             stages=("backup",),

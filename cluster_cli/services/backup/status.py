@@ -16,26 +16,33 @@ from cluster_cli.topology.fields import SECOND
 from cluster_cli.topology.model import Topology
 
 QUESTION = "cat /var/lib/cluster-backup/state.json"
+# The kinds of runs for a database, a file set, a service with snapshots, and the cluster's own files. "copies" are
+# full and incremental backups, and "proof" is a test restore.
 KINDS, OF_FILES, OF_SNAPSHOTS, OWN = ("copies", "binlogs", "proof"), ("files",), ("files", "proof"), ("own",)
 OVERDUE = {
-    "copies": "the last copy of {} is {} old",
+    "copies": "the last backup of {} is {} old",
     "binlogs": "the binary logs of {} were last fetched {} ago",
     "proof": "the last test restore of {} is {} old",
-    "files": "the last copy of {} is {} old",
+    "files": "the last backup of {} is {} old",
 }
 NEVER = {
-    "copies": "there is no copy of {}",
+    "copies": "there is no backup of {}",
     "binlogs": "the binary logs of {} were never fetched",
     "proof": "no test restore of {} was made yet",
-    "files": "there is no copy of {}",
+    "files": "there is no backup of {}",
     "own": "the {}'s own files were never backed up: cluster backup run cluster",
 }
 
 
 def described(topology: Topology, outcomes: Mapping[str, Outcome], now: float) -> dict[str, Any]:
-    """Return the last runs by name of the backup, then by backup node. The cluster's own files are `cluster`.
+    """Return the last runs, by the name of the backup and then by backup node.
 
-    outcomes: answers to QUESTION; now: seconds since 1970.
+    The backups of the cluster's own files have the name `cluster`.
+
+    Args:
+        topology: The topology of the cluster.
+        outcomes: The answer of each backup node to QUESTION.
+        now: The current time, in seconds since 1970.
     """
     nodes = topology.backup.nodes if topology.backup else ()
     reports: dict[str, dict[str, Any]] = {node: outcomes.get(node, NOT_RUN).json({}) for node in nodes}
@@ -62,7 +69,7 @@ def last_runs(report: Mapping[str, Any], database: str, now: float, run_kinds: t
 
 
 def last_run(runs: Mapping[str, Any], now: float) -> dict[str, Any]:
-    """Return the last successful run of a kind, and the error of the last one if it failed."""
+    """Return the last successful run of a kind, and the error of the most recent run if that run failed."""
     last_success, last_failure = runs.get("good") or {}, runs.get("bad") or {}
     at = last_success.get("at")
     return {
@@ -101,8 +108,8 @@ def problems_of(topology: Topology, database: str, node: str, runs: Mapping[str,
 
 def kind_name(kind: str) -> str:
     """Return the name of a kind of run for messages."""
-    names = {"binlogs": "the last fetch", "proof": "the last test restore"}
-    return names.get(kind, "the last copy")
+    names = {"binlogs": "the last download of binary logs", "proof": "the last test restore"}
+    return names.get(kind, "the last backup")
 
 
 def questions(_: Topology, host: Host) -> dict[str, str]:

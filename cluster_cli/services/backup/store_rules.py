@@ -34,7 +34,9 @@ def stores_are_not_on_database_nodes(topology: Topology) -> Iterator[Problem]:
         for name, database in topology.databases.items():
             for node in database.nodes:
                 if host and host in (node, str(address_of.get(node))):
-                    what = f"{node} holds data of {name}, so one failure could destroy both"
+                    what = (
+                        f"{node} holds data of {name}, so one failure could destroy both the data and its backups"
+                    )
                     yield Problem((*path, "s3", "endpoint"), what, "use another store")
 
 

@@ -53,7 +53,7 @@ def is_backup_node(topology: Topology, node: str) -> bool:
 
 
 def backup_source_vars(topology: Topology, node: str) -> dict[str, Any]:
-    """Return the variables of a node that sends copies of its database; empty for others."""
+    """Return the variables of role backup_source; empty if the node sends no copies of a database."""
     name = source_of(topology, node)
     if name is None:
         return {}
@@ -69,7 +69,7 @@ def backup_source_vars(topology: Topology, node: str) -> dict[str, Any]:
 
 
 def backup_files_vars(topology: Topology, node: str) -> dict[str, Any]:
-    """Return the variables of a node whose files are backed up; empty for others."""
+    """Return the variables of role backup_files; empty if no files of the node are backed up."""
     if topology.backup is None or not sends_files(topology, node):
         return {}
     programs = {name: each.program for name, each in snapshots_by_name(topology).items() if node in each.nodes}
@@ -87,7 +87,7 @@ def backup_files_vars(topology: Topology, node: str) -> dict[str, Any]:
 
 
 def backup_vars(topology: Topology, access: Access, node: str) -> dict[str, Any]:
-    """Return the variables of a backup node; empty for others."""
+    """Return the variables of role backup; empty if the node is not a backup node."""
     backup = topology.backup
     if backup is None or not is_backup_node(topology, node):
         return {}
@@ -130,7 +130,10 @@ def set_for_role(topology: Topology, backup: Backup, name: str, file_set: FileSe
 
 
 def test_server_vars(topology: Topology) -> dict[str, list[str]]:
-    """Return the packages and unused units of the servers that test snapshots; empty without snapshots."""
+    """Return the variables for test restores of snapshots; empty if no snapshots are backed up.
+
+    The variables name the packages of the servers, and the units of these packages that must not run.
+    """
     found = snapshots_by_name(topology).values()
     packages = sorted({package for each in found for package in each.packages})
     units = sorted({unit for each in found for unit in each.unused_units})
@@ -138,7 +141,7 @@ def test_server_vars(topology: Topology) -> dict[str, list[str]]:
 
 
 def store_vars(topology: Topology, access: Access, store: Store, node: str) -> dict[str, Any]:
-    """Return the location of a node's repository for restic, and the access to a bucket."""
+    """Return the location of a node's restic repository, and for a bucket also the settings to access it."""
     if store.s3 is None:
         return {"backup_store": store.path}
     s3 = store.s3

@@ -10,9 +10,10 @@ from cluster_cli.topology.problems import FieldPath, Problem, did_you_mean
 from cluster_cli.topology.references import node_references
 from cluster_cli.topology.walks import networks, virtual_ips
 
-GROUPS = {"all", "ungrouped", "load_balancer"}  # besides those of the roles
+# Ansible groups, besides the groups that are named after roles.
+GROUPS = {"all", "ungrouped", "load_balancer"}
 LOCAL = {"localhost", "ip6-localhost", "ip6-loopback"}
-MOST_HINTS = 100  # each one compares a name with those of all nodes
+MOST_HINTS = 100  # limit on hints, which are slow: each compares a name with the names of all nodes
 
 
 def nodes_exist(topology: Topology) -> Iterator[Problem]:
@@ -98,7 +99,7 @@ def one_host_key_per_node(topology: Topology) -> Iterator[Problem]:
 
 
 def ssh_destinations_are_unique(topology: Topology) -> Iterator[Problem]:
-    """Report an SSH host that several machines share, and an `ssh.host` that also leads to another node."""
+    """Report an SSH host that several machines share, and an `ssh.host` at which another node is reached too."""
     if not topology.is_lab and topology.ssh.host and len(topology.nodes) > 1:
         yield Problem(
             ("ssh", "host"), "several machines cannot share one SSH host", "set it under `ssh` of each node"

@@ -15,7 +15,7 @@ def folders_have_no_components(topology: Topology) -> Iterator[Problem]:
 
 
 def repositories_differ(topology: Topology) -> Iterator[Problem]:
-    """Report identical repositories. APT would refuse them, or use the key of one for both."""
+    """Report identical repositories. APT would refuse them, or use the key of one repository for both."""
     seen: dict[tuple[str, str], str] = {}
     for name, repository in topology.system.repositories.items():
         key = repository.uri.rstrip("/"), repository.suite

@@ -16,7 +16,7 @@ from cluster_cli.topology.names import domain, host_entries, short_names
 
 
 def base_vars(topology: Topology, access: Access, name: str, roles: Sequence[Role]) -> dict[str, Any]:
-    """Return the variables of role base. roles: the other roles of the node."""
+    """Return the variables of role base. `roles` are the other roles of the node."""
     return {
         "base_hostname": short_names(topology).get(name, name),
         "base_domain": domain(topology),
@@ -70,10 +70,11 @@ def sysctl(topology: Topology, name: str) -> dict[str, int | str]:
 
 
 def allowed_units(topology: Topology, roles: Sequence[Role]) -> list[str]:
-    """Return the units that can run on a node. Role base stops other units that the cluster set up.
+    """Return the units that may run on a node. Role base stops other units that the cluster set up.
 
-    Web servers and load balancers continue if the topology has none at all, for example because the section is
-    commented out. They also continue if only the engine changes, because all nodes would stop at once.
+    Web servers and load balancers keep running if the topology has none at all, for example because the section is
+    commented out. They also keep running if only the engine changes, because otherwise all nodes would stop at
+    once.
     """
     names = {role.name for role in roles}
     allowed = {*units(roles), *(["cluster-backup.target"] if "backup" in names else [])}

@@ -1,4 +1,4 @@
-"""What drills can break of caches."""
+"""The caches as targets of `cluster drill`."""
 
 from collections.abc import Iterator
 

@@ -10,7 +10,7 @@ from cluster_cli.topology.caches import WATCHER, Cache
 from cluster_cli.topology.model import Topology
 
 PASSWORDS = "/etc/haproxy/passwords"  # written by role haproxy, one for each cache
-# Logs in over TLS, and accepts only the primary. `min-recv` is the length of the answer of a replica.
+# The health check logs in over TLS, and accepts only the primary. `min-recv` is the length of a replica's answer.
 CHECK = f"""\
 option tcp-check
 tcp-check connect default
@@ -19,7 +19,7 @@ tcp-check expect string +OK
 tcp-check send "ROLE\\r\\n"
 tcp-check expect min-recv 15 string master
 """
-# A primary without replicas was replaced while it was disconnected, and refuses writes.
+# An additional check. A primary without replicas was replaced while it was disconnected, and refuses writes.
 HAS_REPLICAS = "tcp-check expect min-recv 15 ! string *0\n"
 INTERVALS = {"type": "tcp", "interval": "1s", "timeout": "900ms", "fall": 2, "rise": 1}
 IDLE = "8h"

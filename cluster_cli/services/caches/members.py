@@ -1,4 +1,4 @@
-"""The nodes of caches: those with data, and those of the Sentinels."""
+"""The nodes of caches: the nodes with data, and the nodes that run Sentinel."""
 
 from collections.abc import Iterator
 from functools import partial
@@ -17,9 +17,10 @@ def members(topology: Topology) -> Iterator[Members]:
 
 
 def redis_members(topology: Topology) -> Iterator[Members]:
-    """Yield the nodes with the data of each cache, the Sentinels, and both.
+    """Yield three groups for each cache: the nodes with data, the Sentinels, and all of these nodes together.
 
-    Without enough replicas, a primary refuses writes. No two nodes install updates at the same time.
+    Without enough replicas, a primary refuses writes. The third group ensures that no two nodes of a cache install
+    updates at the same time.
     """
     for name, cache in redis_caches(topology).items():
         needed = 1 + cache.min_replicas_to_write
@@ -35,9 +36,8 @@ def redis_members(topology: Topology) -> Iterator[Members]:
             noticed={node: what.format(node) for node in cache.nodes if len(cache.nodes) <= needed},
         )
         yield Members("cache", name, cache.voters, majority(cache.voters))
-        yield Members(
-            "cache", name, cache.members, needed=0, leaves_first=True
-        )  # it could still become the primary
+        # A node must leave the cache before it is deleted, because it could still become the primary.
+        yield Members("cache", name, cache.members, needed=0, leaves_first=True)
 
 
 def holds_data(name: str, document: Document, node: str) -> bool:

@@ -15,16 +15,16 @@ from cluster_cli.topology.separate_nodes import shared_nodes
 from cluster_cli.topology.sources import every_node
 
 UNIT, REPORTER, METRICS = "memcached", "cluster-memcached-metrics", "/run/cluster-memcached-metrics/memcached.prom"
-USED = {"engine", "nodes", "port", "memory"}  # fields that have an effect
+USED = {"engine", "nodes", "port", "memory"}  # the fields of a cache that apply to memcached
 
 
 def found_caches(topology: Topology) -> dict[str, Cache]:
-    """Return the caches with this engine."""
+    """Return the caches whose engine is memcached."""
     return {name: cache for name, cache in topology.caches.items() if cache.engine == "memcached"}
 
 
 def memcached_vars(topology: Topology, node: str) -> dict[str, Any]:
-    """Return the variables of a node; empty if it has no such cache."""
+    """Return the variables of role memcached; empty if the node does not run memcached."""
     for name, cache in found_caches(topology).items():
         if node in cache.nodes:
             return {
@@ -38,7 +38,7 @@ def memcached_vars(topology: Topology, node: str) -> dict[str, Any]:
 
 
 def on_node(cluster: Cluster, node: str) -> Iterator[Role]:
-    """Yield the role for the nodes of these caches."""
+    """Yield the role for a node that runs memcached."""
     if found := memcached_vars(cluster.topology, node):
         monitored = bool(found["memcached_metrics_seconds"])
         units, files = (UNIT, *([REPORTER] if monitored else [])), (METRICS,) if monitored else ()
@@ -54,12 +54,12 @@ def settings_have_an_effect(topology: Topology) -> Iterator[Problem]:
 
 
 def one_cache_per_node(topology: Topology) -> Iterator[Problem]:
-    """Report nodes of two caches with this engine."""
+    """Report nodes that are in two memcached caches."""
     return shared_nodes(topology, "caches", ("nodes",), found_caches(topology), "cache")
 
 
 def listeners(topology: Topology) -> Iterator[Listener]:
-    """Yield the ports, for the cluster's nodes."""
+    """Yield the ports of memcached, which all nodes of the cluster can use."""
     address_of = cluster_addresses(topology)
     for name, cache in found_caches(topology).items():
         for node in cache.nodes:
@@ -68,7 +68,7 @@ def listeners(topology: Topology) -> Iterator[Listener]:
 
 
 def members(topology: Topology) -> Iterator[Members]:
-    """Yield the nodes of each cache. Clients continue without one, but each has keys of its own."""
+    """Yield the nodes of each cache. Clients continue without a node, but the keys on that node are lost."""
     for name, cache in found_caches(topology).items():
         yield Members(
             "cache",

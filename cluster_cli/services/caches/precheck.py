@@ -13,7 +13,10 @@ UNCHANGED = "no node was changed"
 
 
 def check_caches(topology: Topology, answers: Answers, accepted: Accepted) -> None:
-    """Raise ClusterError if a cache cannot change like this. answers: those of cluster_node/redis/existing.py."""
+    """Raise ClusterError if the caches on the nodes cannot safely be changed to match the topology.
+
+    `answers` has the output of cluster_node/redis/existing.py for each node.
+    """
     for name, cache in topology.caches.items():
         if cache.engine in REPLICATED:
             refuse_other_data(name, cache, answers)
@@ -25,7 +28,7 @@ def check_caches(topology: Topology, answers: Answers, accepted: Accepted) -> No
 
 
 def refuse_other_data(name: str, cache: Cache, answers: Answers) -> None:
-    """Raise ClusterError for a node that runs another cache, whose data the new one would not have."""
+    """Raise ClusterError for a node that runs another cache. The new cache would start without that data."""
     for node in cache.members:
         other = answers[node]["cache"] if node in answers else ""
         if other and other != name:
@@ -51,9 +54,9 @@ def refuse_unknown(name: str, current: Answers) -> None:
 
 
 def refuse_removal(name: str, cache: Cache, current: list[str]) -> None:
-    """Raise ClusterError if several nodes would leave at once, or if the others would refuse writes.
+    """Raise ClusterError if several nodes would leave at once, or if the remaining nodes would refuse writes.
 
-    current: the nodes that run the cache now. They stop before new nodes have the data.
+    `current` lists the nodes that run the cache now. A leaving node stops before new nodes have the data.
     """
     leaving = [node for node in current if node not in cache.members]
     staying = [node for node in current if node in cache.nodes]
@@ -61,7 +64,7 @@ def refuse_removal(name: str, cache: Cache, current: list[str]) -> None:
         raise ClusterError(
             f"{' and '.join(leaving)} cannot leave cache {name} at once",
             where=f"caches.{name}.nodes",
-            why="the others may have no majority, or not all data",
+            why="the remaining nodes may have no majority, or may lack data",
             hint=f"{UNCHANGED}; remove one of them, run `cluster up`, then remove the next one",
         )
     if leaving and len(staying) <= cache.min_replicas_to_write:
@@ -74,7 +77,7 @@ def refuse_removal(name: str, cache: Cache, current: list[str]) -> None:
 
 
 def refuse_edited_password(name: str, accepted: Iterable[str], current: Iterable[Mapping[str, Any]]) -> None:
-    """Raise ClusterError if a node rejects the password that the others would use to copy its data."""
+    """Raise ClusterError if a node would reject the password with which the other nodes copy its data."""
     digests = {hashlib.sha256(value.encode()).hexdigest() for value in accepted}
     if any(answer["passwords"] and not digests.intersection(answer["passwords"]) for answer in current):
         raise ClusterError(

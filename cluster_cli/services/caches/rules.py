@@ -13,7 +13,7 @@ MISSING = {"valkey": ("bookworm",)}  # releases of Debian that do not have an en
 
 
 def sentinels_form_a_majority(topology: Topology) -> Iterator[Problem]:
-    """Report caches without a replica, or without a majority of Sentinels after the loss of one."""
+    """Report caches that have no replica, or that would have no majority of Sentinels if one Sentinel failed."""
     for name, cache in redis_caches(topology).items():
         path: FieldPath = ("caches", name, "sentinels" if cache.sentinels else "nodes")
         if len(set(cache.nodes)) < LEAST_SERVERS:
@@ -26,7 +26,7 @@ def sentinels_form_a_majority(topology: Topology) -> Iterator[Problem]:
 
 
 def one_cache_per_node(topology: Topology) -> Iterator[Problem]:
-    """Report nodes of two caches."""
+    """Report nodes that are in two caches."""
     return shared_nodes(topology, "caches", ("nodes", "sentinels"), redis_caches(topology), "cache")
 
 

@@ -51,7 +51,8 @@ def certificates(topology: Topology, node: str) -> Iterator[Certificate]:
         names, vips = virtual_names(topology, balancer) if balancer else ([], [])
         yield Certificate(cache.engine, tuple(names), tuple(vips), usage="both", group=cache.engine)
     if any(node in balancer.nodes for balancer in balancers(topology)):
-        yield Certificate("cache-checks", usage="client")  # so that the node also has the authority
+        # With a certificate, the node also gets the CA certificate that its health checks need.
+        yield Certificate("cache-checks", usage="client")
 
 
 def balancers(topology: Topology) -> Iterator[LoadBalancer]:

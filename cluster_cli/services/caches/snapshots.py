@@ -1,4 +1,4 @@
-"""Snapshots of caches among the backups."""
+"""Backups of caches, which are made from their snapshots."""
 
 from collections.abc import Iterator
 
@@ -10,7 +10,8 @@ from cluster_cli.topology.problems import Problem
 
 STATE = "/var/lib/cluster-cache"
 DATA = ("dump.rdb", "appendonlydir")
-UNITS = ("cluster-sentinel", "cluster-cache")  # first Sentinel, which would replace a stopped primary
+# Sentinel is stopped first, because it would replace a stopped primary.
+UNITS = ("cluster-sentinel", "cluster-cache")
 
 
 def snapshots(topology: Topology) -> Iterator[Snapshots]:
@@ -36,10 +37,10 @@ def backups_are_possible(topology: Topology) -> Iterator[Problem]:
             continue
         path = ("caches", name, "backup")
         if topology.backup is None:
-            yield Problem(path, "there is no backup node for it", "add a section `backup` with its nodes")
+            yield Problem(path, "there is no backup node for this cache", "add a section `backup` with its nodes")
         if cache.persistence == "off":
             what = "a cache that writes no snapshots cannot be backed up"
-            yield Problem(path, what, "use another `persistence`, or remove this")
+            yield Problem(path, what, "use another `persistence`, or remove `backup`")
         for i, node in enumerate(topology.backup.nodes if topology.backup else ()):
             if (release := release_without(topology, node, cache.engine)) is not None:
                 what = f"{node} cannot test backups of {name}, because Debian {release} has no {cache.engine}"

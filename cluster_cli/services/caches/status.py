@@ -17,7 +17,7 @@ PRIMARY, REPLICA, DISCONNECTED = "primary", "replica", "disconnected"
 
 
 def described(topology: Topology, cache: Cache, found: Mapping[str, Mapping[str, Any]]) -> dict[str, Any]:
-    """Return the state of a cache. found: the answers of its nodes."""
+    """Return the state of a cache. `found` has the answer of each of its nodes."""
     address_of = address_texts(topology, "cluster")
     sentinels = {node: found[node].get("sentinel") for node in cache.voters}
     named = Counter(row["primary"] for row in sentinels.values() if row)
@@ -43,7 +43,7 @@ def server(row: Mapping[str, Any] | None) -> dict[str, Any]:
 
 
 def addresses(topology: Topology, cache: Cache) -> dict[str, str]:
-    """Return the address for clients, as ADDRESS:PORT; empty without a load balancer."""
+    """Return the address for clients, in the format "ADDRESS:PORT"; empty without a load balancer."""
     balancer = topology.load_balancers.get(cache.through or "")
     if balancer is None or not balancer.virtual_ips:
         return {}

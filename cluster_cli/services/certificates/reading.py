@@ -27,7 +27,17 @@ PURPOSES = {
 
 @dataclass(frozen=True)
 class Contents:
-    """The content of a certificate. usage: server, client, both, or empty. issuer: the name of its authority."""
+    """The content of a certificate.
+
+    Attributes:
+        names: The DNS names for which it is valid.
+        addresses: The IP addresses for which it is valid.
+        usage: "server", "client" or "both"; empty for any other usage.
+        issuer: The name of the authority that signed it.
+        serial: The serial number, in hexadecimal.
+        begins: The time from which it is valid.
+        ends: The time at which it expires.
+    """
 
     names: frozenset[str]
     addresses: frozenset[str]
@@ -90,7 +100,7 @@ def alternative_names(certificate: x509.Certificate) -> tuple[frozenset[str], fr
 
 
 def usage_of(certificate: x509.Certificate) -> str:
-    """Return "server", "client" or "both" by the extended key usage; empty for others."""
+    """Return "server", "client" or "both" according to the extended key usage; empty for any other usage."""
     try:
         declared = frozenset(certificate.extensions.get_extension_for_class(x509.ExtendedKeyUsage).value)
     except x509.ExtensionNotFound:

@@ -24,7 +24,7 @@ def read_answer(text: str) -> dict[str, str]:
 
 
 def rows(host: Host, chains: Mapping[str, str], moment: datetime) -> Rows:
-    """Return a row for each certificate a node should have. chains: those it has."""
+    """Return a row for each certificate that a node should have. `chains` has the node's PEM files, by name."""
     return {
         wanted["name"]: row(host.name, wanted["name"], chains.get(wanted["name"], ""), moment)
         for wanted in host.vars.get("certificates_wanted", ())
@@ -59,7 +59,7 @@ def row(node: str, name: str, chain: str, moment: datetime) -> dict[str, Any]:
 def expiry_problem(days_left: float, life: float) -> str:
     """Return the problem of a certificate that expires soon or has expired; empty if there is none.
 
-    life: its lifetime in days.
+    `life` is the lifetime of the certificate in days.
     """
     if days_left <= 0:
         return "it has expired"
@@ -67,7 +67,7 @@ def expiry_problem(days_left: float, life: float) -> str:
 
 
 def remedy(node: str, name: str, days_left: float | None) -> str:
-    """Return the command that creates a missing certificate (days_left: None), or renews an existing one."""
+    """Return the command that renews a certificate, or that creates it if it is missing (`days_left` is None)."""
     return f"cluster up --node {node}" if days_left is None else f"cluster certs renew {name} --node {node}"
 
 

@@ -30,9 +30,8 @@ def node_addresses(topology: Topology, node: str) -> tuple[str, ...]:
 def certificates_vars(cluster: Cluster, name: str) -> dict[str, Any]:
     """Return the certificates of the node's services; empty if there are none."""
     topology = cluster.topology
-    declared = sorted(
-        cluster.certificates(name), key=lambda each: each.usage != "server"
-    )  # those for clients first
+    # The certificates of usage "server", which clients see, come first.
+    declared = sorted(cluster.certificates(name), key=lambda each: each.usage != "server")
     if not declared:
         return {}
     return {

@@ -1,4 +1,4 @@
-"""What drills can break of coordination services."""
+"""The coordination services as targets of `cluster drill`."""
 
 from collections.abc import Iterator
 

@@ -12,15 +12,25 @@ from cluster_cli.topology.model import Topology
 
 @dataclass(frozen=True)
 class Engine:
-    """A program with a role of its own, which has the name of the engine.
+    """The software of a coordination service. Its Ansible role has the name of the engine.
 
-    variables: of the role. packages: of Debian. unit: of the server. process: its name in ss(8). client_port,
-    peer_ports: for clients, and for other members. leader_port: on which only the leader listens. data: directory
-    that a restore replaces. only: field of the topology that other engines do not have. packaged_unit: starts when
-    the packages are installed; empty if none does. combined: whether clients read certificate and key from one
-    file. reporter, metrics: unit that writes metrics to a file, unless Prometheus asks the server at metrics_port.
-    leaderless, used_percent: expressions of Prometheus, for members without a majority, and for the size of the
-    data.
+    Attributes:
+        variables: A function that returns the variables of the role for a node.
+        packages: The Debian packages to install.
+        unit: The systemd unit of the server.
+        process: The name of the server's process, as ss(8) shows it.
+        client_port: The port for clients.
+        peer_ports: The ports for the other members.
+        data: The directory that a restore replaces.
+        only: The field of the topology that only this engine has.
+        leaderless: A PromQL expression that matches members without a majority.
+        used_percent: A PromQL expression for the size of the data, in percent of its limit.
+        packaged_unit: The unit that starts when the packages are installed; empty if none does.
+        combined: Whether clients read the certificate and its key from one file.
+        leader_port: The port on which only the leader listens; 0 if there is none.
+        metrics_port: The port at which Prometheus scrapes the server; 0 if `reporter` provides the metrics.
+        reporter: The unit that writes the metrics to a file; empty if there is none.
+        metrics: The path of the file that `reporter` writes.
     """
 
     variables: Callable[[Topology, str, Coordination, str], Mapping[str, Any]]
@@ -76,5 +86,5 @@ ENGINES = {
 
 
 def service_unit(engine: str, service: str) -> str:
-    """Return the unit that ends a service on a node when the topology no longer has it."""
+    """Return the unit that represents a service on a node. It is stopped when the service leaves the topology."""
     return f"cluster-{engine}@{service}"

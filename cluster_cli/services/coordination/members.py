@@ -9,7 +9,7 @@ from cluster_cli.topology.model import Topology
 
 
 def members(topology: Topology) -> Iterator[Members]:
-    """Yield the nodes of each service. A majority must work, and each has all data."""
+    """Yield the nodes of each service. A majority of them must work, and each node has all data."""
     for name, service in topology.coordination.items():
         yield Members(
             "coordination service",

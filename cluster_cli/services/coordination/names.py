@@ -26,7 +26,7 @@ def member_rows(topology: Topology, service: Coordination) -> list[dict[str, str
 
 
 def account_rows(name: str, service: Coordination) -> list[dict[str, Any]]:
-    """Return the accounts of applications. name: of the service."""
+    """Return the accounts of applications. `name` is the name of the service."""
     return [
         {"name": account, "secret": password_name(name, account), "prefixes": list(row.prefixes)}
         for account, row in service.accounts.items()

@@ -18,11 +18,11 @@ LEAST_QUOTA, MOST_QUOTA = 64, 8192  # MiB; etcd's documentation, "System limits"
 
 
 def nodes_form_a_majority(topology: Topology) -> Iterator[Problem]:
-    """Report other numbers of nodes than three or five."""
+    """Report services that do not have three or five nodes."""
     for name, service in topology.coordination.items():
         number, path = len(service.nodes), ("coordination", name, "nodes")
         if number < LEAST:
-            what = f"{number} node{'s' if number > 1 else ''} cannot lose one: writes need a majority"
+            what = f"{number} node{'s' if number > 1 else ''} cannot tolerate a failure: writes need a majority"
             yield Problem(path, what, "use three nodes, or five")
         elif number % 2 == 0:
             what = f"{number} nodes tolerate no more failures than {number - 1}"
@@ -56,7 +56,7 @@ def one_service_per_node(topology: Topology) -> Iterator[Problem]:
 
 
 def clients_are_other_nodes(topology: Topology) -> Iterator[Problem]:
-    """Report clients that hold the data, and can connect anyway."""
+    """Report nodes in `clients` that are also in `nodes`, and so can connect anyway."""
     for name, service in topology.coordination.items():
         for i, node in enumerate(service.clients):
             if node in service.nodes:
@@ -65,7 +65,7 @@ def clients_are_other_nodes(topology: Topology) -> Iterator[Problem]:
 
 
 def account_names_are_free(topology: Topology) -> Iterator[Problem]:
-    """Report accounts with the name of the one that the cluster uses."""
+    """Report accounts named root, because the cluster itself uses that account."""
     for name, service in topology.coordination.items():
         if ROOT in service.accounts:
             what = "this account name is reserved for the cluster"
@@ -97,7 +97,10 @@ def settings_have_an_effect(topology: Topology) -> Iterator[Problem]:
                 yield Problem(("coordination", name, engine.only), what, f"set `{ENGINES[service.engine].only}`")
         for account, row in service.accounts.items():
             if service.engine == "zookeeper" and row.rights == "read":
-                what = "applications give such rights in ZooKeeper themselves, when they create a key"
+                what = (
+                    "ZooKeeper has no read-only accounts: applications set the rights of each key when they "
+                    "create it"
+                )
                 path = ("coordination", name, "accounts", account, "rights")
                 yield Problem(path, what, "remove the account, or let it write")
 

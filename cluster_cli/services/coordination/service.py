@@ -51,7 +51,7 @@ def listeners(topology: Topology) -> Iterator[Listener]:
                 what = f"coordination {name}"
                 yield Listener(path, node, port, what, engine.process, sources, by_node.get(node))
             if engine.leader_port:
-                # without a process, because a follower does not listen
+                # The listener names no process, because a follower does not listen on this port.
                 yield Listener(path, node, engine.leader_port, what, "", others, by_node.get(node))
 
 
@@ -66,7 +66,7 @@ def certificates(topology: Topology, node: str) -> Iterator[Certificate]:
 
 
 def metrics(topology: Topology) -> Iterator[Target]:
-    """Yield the metrics of members that Prometheus asks."""
+    """Yield the metrics endpoints of the members that Prometheus scrapes directly."""
     for name, service in topology.coordination.items():
         if port := ENGINES[service.engine].metrics_port:
             for node in service.nodes:

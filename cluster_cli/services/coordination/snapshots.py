@@ -1,4 +1,4 @@
-"""Snapshots of coordination services among the backups."""
+"""Backups of coordination services, which are made from their snapshots."""
 
 from collections.abc import Iterator
 
@@ -31,7 +31,7 @@ def backups_are_possible(topology: Topology) -> Iterator[Problem]:
         if not service.backup:
             continue
         if topology.backup is None:
-            what = "there is no backup node for it"
+            what = "there is no backup node for this service"
             yield Problem(("coordination", name, "backup"), what, "add a section `backup` with its nodes")
         for kind, others in (("database", topology.databases), ("cache", topology.caches)):
             if name in others:
@@ -40,7 +40,7 @@ def backups_are_possible(topology: Topology) -> Iterator[Problem]:
 
 
 def backup_nodes_have_no_server(topology: Topology) -> Iterator[Problem]:
-    """Report backup nodes with a server of another service, which role backup would stop."""
+    """Report backup nodes that are members of a coordination service whose server role backup would stop."""
     tested = {service.engine for service in topology.coordination.values() if service.backup}
     for i, node in enumerate(topology.backup.nodes if topology.backup else ()):
         for name, service in topology.coordination.items():

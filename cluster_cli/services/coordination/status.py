@@ -1,8 +1,9 @@
-"""The state of coordination services, from the answers of their nodes. Pure."""
+"""The state of coordination services, computed from the answers of their nodes without any I/O."""
 
 from collections.abc import Iterator, Mapping
 from typing import Any
 
+from cluster_cli.base.counts import count
 from cluster_cli.base.outcome import Outcome
 from cluster_cli.contract.host import Host
 from cluster_cli.contract.members import majority
@@ -24,16 +25,16 @@ def described(answers: Answers) -> dict[str, Any]:
 
 
 def state(service: Coordination, outcomes: Mapping[str, Outcome]) -> dict[str, Any]:
-    """Return the state of a service. outcomes: of the question, by node."""
+    """Return the state of a service. `outcomes` has the answer of each node to QUESTION."""
     nodes = {node: read(outcomes.get(node)) for node in service.nodes}
     working = [node for node, row in nodes.items() if row["state"] in VOTING]
-    spare = len(working) - majority(nodes)
+    tolerated = len(working) - majority(nodes)
     return {
         "engine": service.engine,
         "leader": next((node for node, row in nodes.items() if row["state"] == "leader"), None),
-        "majority": spare >= 0,
+        "majority": tolerated >= 0,
         "full": any(row["full"] for row in nodes.values()),
-        "may_fail": max(0, spare),
+        "may_fail": max(0, tolerated),
         "nodes": nodes,
     }
 
@@ -65,7 +66,11 @@ def problems(_: Topology, document: Mapping[str, Any]) -> Iterator[StatusProblem
 def rows(part: Mapping[str, Any]) -> Iterator[tuple[str, str]]:
     """Yield a row for each service on the screen of `cluster status`."""
     for name, row in part.items():
-        more = f"{row['may_fail']} more may fail" if row["may_fail"] else "if one more fails, writes stop"
+        more = (
+            f"{count(row['may_fail'], 'more node')} can fail without stopping writes"
+            if row["may_fail"]
+            else "if one more node fails, writes stop"
+        )
         nodes = ", ".join(f"{node} {member['state'] or 'DOWN'}" for node, member in row["nodes"].items())
         yield f"coordination {name}", more if row["majority"] and not row["full"] else "accepts no writes"
         yield "", nodes

@@ -1,4 +1,4 @@
-"""What drills can break of databases."""
+"""The databases as targets of `cluster drill`."""
 
 from collections.abc import Iterator
 

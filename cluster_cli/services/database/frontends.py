@@ -28,11 +28,11 @@ def frontends(topology: Topology) -> Iterator[ServiceFrontend]:
 
 
 def backend(database: Database, kind: str) -> Backend:
-    """Return the backend of a database: one server at a time for writes, all without a delay for reads."""
+    """Return the backend of a database. Writes go to one node at a time; reads go to all nodes without a delay."""
     nodes = database.nodes if kind == WRITE else [each for each in database.nodes if each not in database.delayed]
     return Backend.model_validate(
         {
-            "nodes": nodes or database.nodes,  # the second only in an invalid topology
+            "nodes": nodes or database.nodes,  # `nodes` is empty only in an invalid topology
             "port": DATABASE_PORT,
             "mode": "tcp",
             "balance": "leastconn" if kind == READ else "roundrobin",

@@ -14,7 +14,7 @@ from cluster_cli.topology.names import domain_id, group_name
 
 
 def galera_vars(topology: Topology, name: str) -> dict[str, Any]:
-    """Return the variables of a node of a Galera group; empty for others."""
+    """Return the variables of role galera; empty if the node holds no data of a Galera group."""
     found = database_of(topology, name, "galera")
     if found is None:
         return {}
@@ -27,7 +27,7 @@ def galera_vars(topology: Topology, name: str) -> dict[str, Any]:
 
 
 def garbd_vars(topology: Topology, name: str) -> dict[str, Any]:
-    """Return the variables of the arbiter of a Galera group; empty for others."""
+    """Return the variables of role garbd; empty if the node is not the arbiter of a Galera group."""
     found = [(key, each) for key, each in by_node.votes(topology).get(name, {}).items() if each.arbiter == name]
     if not found:
         return {}

@@ -3,6 +3,7 @@
 from collections.abc import Iterator, Mapping
 from typing import Any
 
+from cluster_cli.base.counts import count
 from cluster_cli.base.outcome import Outcome
 from cluster_cli.contract.members import majority
 from cluster_cli.services.database.sql import MARIADB_COMMAND
@@ -33,19 +34,20 @@ def takes_part(row: Mapping[str, Any]) -> bool:
 
 
 def describe(database: Database, nodes: Mapping[str, Mapping[str, Any]], chosen: str | None) -> dict[str, Any]:
-    """Return the state of the whole database. chosen: the node to which load balancers send writes, if any."""
+    """Return the state of the whole database. `chosen` is the node to which load balancers send writes, if any."""
     good = [name for name, row in nodes.items() if takes_part(row)]
-    # The group still counts a failed node for some seconds. Only this count includes an arbiter.
+    # The group still counts a failed node for a few seconds, so the nodes that answer are counted too. An arbiter
+    # is not asked: only the group's own count shows whether it is up.
     answering = sum(row["state"] is not None for row in nodes.values()) + bool(database.arbiter)
     votes = min(member_count(nodes), answering)
-    spare = votes - majority(database.voters)
+    tolerated = votes - majority(database.voters)
     writable = [name for name in good if not nodes[name]["read_only"]]
     position = max((int(nodes[name]["position"] or 0) for name in good), default=0)
     return {
         "primary": chosen if chosen in writable else None,
         "writable": bool(writable),
         "quorum": {"votes": len(database.voters), "present": votes, "has": bool(good)},
-        "may_fail": max(0, min(spare, len(good) - 1)),
+        "may_fail": max(0, min(tolerated, len(good) - 1)),
         "replicas": {
             name: {
                 "running": takes_part(row),
@@ -54,7 +56,7 @@ def describe(database: Database, nodes: Mapping[str, Mapping[str, Any]], chosen:
             for name, row in nodes.items()
             if name != chosen
         },
-        "guarantee": guarantee(len(good), min(spare, len(good) - 1)),
+        "guarantee": guarantee(len(good), min(tolerated, len(good) - 1)),
     }
 
 
@@ -63,23 +65,32 @@ def member_count(nodes: Mapping[str, Mapping[str, Any]]) -> int:
     return max((row["members"] for row in nodes.values() if takes_part(row)), default=0)
 
 
-def guarantee(good: int, spare: int) -> str:
-    """Return a sentence about the safety of writes. good: nodes with all data; spare: how many more can fail."""
+def guarantee(good: int, tolerated: int) -> str:
+    """Return a sentence about the safety of writes.
+
+    Args:
+        good: The number of nodes that have all data.
+        tolerated: The number of further nodes that can fail without stopping writes.
+    """
     if not good:
         return "no node takes writes; acknowledged writes are on the nodes' disks"
-    more = f"{spare} more may fail" if spare > 0 else "if one more fails, writes stop until it is back"
+    more = (
+        f"{count(tolerated, 'node')} can fail"
+        if tolerated > 0
+        else "if one more node fails, writes stop until it is back"
+    )
     return f"every acknowledged write is on {good} node{'s' if good > 1 else ''}; {more}"
 
 
 def problems(database: Database, row: Mapping[str, Any]) -> Iterator[tuple[str, str]]:
-    """Yield problems as (node, sentence). node is empty for the whole database."""
+    """Yield problems as (node, sentence). The node is empty for a problem of the whole database."""
     for node, each in row["nodes"].items():
         if not takes_part(each):
             yield node, f"is not in the group ({each['state'] or 'its server does not answer'})"
-    if (count := member_count(row["nodes"])) > len(database.voters):
+    if (voting := member_count(row["nodes"])) > len(database.voters):
         yield (
             "",
-            f"{count} nodes vote, but the topology has {len(database.voters)}: stop the extra server",
+            f"{voting} nodes vote, but the topology has {len(database.voters)}: stop the extra server",
         )
     complete = all(takes_part(each) for each in row["nodes"].values())
     if database.arbiter and complete and row["quorum"]["present"] < len(database.voters):
@@ -87,9 +98,9 @@ def problems(database: Database, row: Mapping[str, Any]) -> Iterator[tuple[str, 
 
 
 def next_command(name: str, row: Mapping[str, Any], node: str) -> str:
-    """Return the command for a problem of a node; node is empty for the whole database `name`.
+    """Return the command that solves a problem of a node, or of the whole database if `node` is empty.
 
-    A node joins when its server starts, which `cluster up` ensures.
+    A node joins the group when its server starts, and `cluster up` starts the server.
     """
     if not row["quorum"]["has"]:
         return f"cluster recover {name}"

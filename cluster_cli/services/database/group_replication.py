@@ -13,7 +13,7 @@ from cluster_cli.topology.names import group_name
 
 
 def group_replication_vars(topology: Topology, name: str) -> dict[str, Any]:
-    """Return the variables of a node of a MySQL group; empty for others."""
+    """Return the variables of role group_replication; empty if the node is not in a MySQL group."""
     found = database_of(topology, name, "group_replication")
     if found is None:
         return {}

@@ -3,6 +3,7 @@
 from collections.abc import Iterator, Mapping
 from typing import Any
 
+from cluster_cli.base.counts import count
 from cluster_cli.base.outcome import Outcome
 from cluster_cli.topology.databases import Database
 from cluster_node.mysql.group import ONLINE, PRIMARY, UNREACHABLE, has_majority
@@ -64,18 +65,18 @@ def describe(
     nodes: Mapping[str, Mapping[str, Any]],
     chosen: str | None,  # noqa: ARG001
 ) -> dict[str, Any]:
-    """Return the state of the whole database. chosen: not used, because the group itself reports its primary."""
+    """Return the state of the whole database. `chosen` is not used, because the group reports its primary."""
     good = [name for name, row in nodes.items() if takes_part(row)]
     primary = next((name for name in good if is_primary(nodes[name])), None)
-    # The group still counts a failed node for some seconds.
+    # The group still counts a failed node for a few seconds, so the nodes that answer are counted too.
     votes = min(member_count(nodes), sum(row["state"] is not None for row in nodes.values()))
-    spare = max(0, (votes - 1) // 2)
+    tolerated = max(0, (votes - 1) // 2)
     everything = union(GtidSet.parse(nodes[name]["has"]) for name in good)
     return {
         "primary": primary,
         "writable": primary is not None and not nodes[primary]["read_only"],
         "quorum": {"votes": len(database.nodes), "present": votes, "has": bool(good)},
-        "may_fail": spare,
+        "may_fail": tolerated,
         "replicas": {
             name: {
                 "running": takes_part(row),
@@ -85,7 +86,7 @@ def describe(
             for name, row in nodes.items()
             if name != primary
         },
-        "guarantee": guarantee(len(good), votes, spare),
+        "guarantee": guarantee(len(good), votes, tolerated),
     }
 
 
@@ -94,25 +95,35 @@ def member_count(nodes: Mapping[str, Mapping[str, Any]]) -> int:
     return max((row["members"] - row["unreachable"] for row in nodes.values() if takes_part(row)), default=0)
 
 
-def guarantee(good: int, votes: int, spare: int) -> str:
-    """Return a sentence about the safety of writes. good: nodes with all data; votes: reachable members."""
+def guarantee(good: int, votes: int, tolerated: int) -> str:
+    """Return a sentence about the safety of writes.
+
+    Args:
+        good: The number of nodes that have all data.
+        votes: The number of reachable members.
+        tolerated: The number of further nodes that can fail without stopping writes.
+    """
     if not good:
         return "no node takes writes; acknowledged writes are on the disks of a majority of the nodes"
-    more = f"{spare} more may fail" if spare else "if one more fails, writes stop until it is back"
+    more = (
+        f"{count(tolerated, 'node')} can fail"
+        if tolerated
+        else "if one more node fails, writes stop until it is back"
+    )
     if votes == 1:
         return "every acknowledged write is on 1 node, the only one left; if it fails, writes stop"
     return f"a majority of {votes} nodes received every write before it was acknowledged; {more}"
 
 
 def problems(database: Database, row: Mapping[str, Any]) -> Iterator[tuple[str, str]]:
-    """Yield problems as (node, sentence). node is empty for the whole database."""
+    """Yield problems as (node, sentence). The node is empty for a problem of the whole database."""
     for node, each in row["nodes"].items():
         if not takes_part(each):
             yield node, f"is not in the group ({each['state'] or 'its server does not answer'})"
-    if (count := member_count(row["nodes"])) > len(database.nodes):
+    if (voting := member_count(row["nodes"])) > len(database.nodes):
         yield (
             "",
-            f"its group has {count} nodes, but the topology has {len(database.nodes)}: stop the extra server",
+            f"its group has {voting} nodes, but the topology has {len(database.nodes)}: stop the extra server",
         )
     primaries = [name for name, each in row["nodes"].items() if is_primary(each)]
     if len(primaries) > 1:
@@ -120,7 +131,7 @@ def problems(database: Database, row: Mapping[str, Any]) -> Iterator[tuple[str, 
 
 
 def next_command(name: str, row: Mapping[str, Any], node: str) -> str:
-    """Return the command for a problem of a node; node is empty for the whole database `name`."""
+    """Return the command that solves a problem of a node, or of the whole database if `node` is empty."""
     if not row["quorum"]["has"]:
         return f"cluster recover {name}"
     if node and row["nodes"][node]["state"] is not None:

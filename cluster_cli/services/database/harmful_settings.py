@@ -7,7 +7,7 @@ import re
 from typing import NamedTuple
 
 # fmt: off
-SET_BY_CLUSTER = (  # beginnings of names
+SET_BY_CLUSTER = (  # prefixes of the names of variables
     "wsrep_", "innodb_flush_log_at_trx_commit", "innodb_autoinc_lock_mode", "binlog_format", "log_bin",
     "sync_binlog", "server_id", "server_uuid", "bind_address", "port", "socket", "datadir", "read_only", "ssl_",
     "require_secure_transport", "gtid_", "enforce_gtid_consistency", "super_read_only", "rpl_semi_sync_",
@@ -16,11 +16,18 @@ SET_BY_CLUSTER = (  # beginnings of names
     "report_host", "plugin_load", "clone_", "replicate_same_server_id", "persisted_globals_load",
 )
 # fmt: on
-HARMLESS = {"log_bin_trust_function_creators", "plugin_load_add"}  # although they begin like those above
+# Allowed, although they match a prefix in SET_BY_CLUSTER.
+HARMLESS = {"log_bin_trust_function_creators", "plugin_load_add"}
 
 
 class Harm(NamedTuple):
-    """What a variable does. name and value are regular expressions; the value is as `plain` returns it."""
+    """A harmful setting of a server variable.
+
+    Attributes:
+        name: A regular expression for the name of the variable.
+        value: A regular expression for the harmful values, in the form that `plain` returns.
+        effect: What would happen, for the error message.
+    """
 
     name: str
     value: str
@@ -50,8 +57,9 @@ HARMS = (
     Harm(r"log_basename|master_info_file", ANY, STOPPED),
     Harm(r"master_retry_count", r"on|\d{1,2}", STOPPED),
     Harm(r"slave_max_statement_time", NOT_OFF, STOPPED),
-    Harm(r"(slave|replica)_transaction_retries", OFF, STOPPED),  # a deadlock of parallel threads is usual
-    Harm(r"max_user_connections", r"on|[2-9]", STOPPED),  # they share an account
+    # Deadlocks between parallel replication threads are normal, and must be retried.
+    Harm(r"(slave|replica)_transaction_retries", OFF, STOPPED),
+    Harm(r"max_user_connections", r"on|[2-9]", STOPPED),  # all replicas connect with the same account
     Harm(r"tls_version", r"(?!.*tlsv1\.[23]).*", "clients could not connect"),
     Harm(r"report_port", r"(?!3306$).*", "nodes could not reach each other"),
     Harm(r"innodb_read_only|transaction_read_only|tx_read_only|offline_mode", ON, "no node would take writes"),
@@ -68,14 +76,15 @@ PREFIX = re.compile(r"(skip|disable|enable|maximum)_(.+)")
 
 
 def harm(name: str, value: object) -> str:
-    """Return why a setting is refused; empty if it is not.
+    """Return why a setting is refused; empty if it is allowed.
 
-    value: None for an option without one, such as skip_log_bin, which switches it on.
+    `value` is None for an option without a value, such as `skip_log_bin`. Such an option counts as switched on.
     """
     name = variable_name(name)
     text = plain("on" if value is None else value)
     found = effect(name, text)
-    if not found and (match := PREFIX.fullmatch(name)):  # the server's prefixes for options
+    # The server accepts these prefixes before the name of an option.
+    if not found and (match := PREFIX.fullmatch(name)):
         switched = {"skip": "off", "disable": "off", "enable": "on"}.get(match[1], text)
         found = effect(match[2], switched)
     return found

@@ -42,7 +42,7 @@ def listeners(topology: Topology) -> Iterator[Listener]:
 
 
 def copies(database: Database) -> tuple[tuple[int, str], ...]:
-    """Return the ports that are open only while a node receives data, with their purpose."""
+    """Return the ports that are open only while a node receives data from another node, with their purpose."""
     if database.engine == "mysql":
         return ()  # the clone plugin uses the server's port
     whole = (STATE_TRANSFER, "a copy")

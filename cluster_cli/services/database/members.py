@@ -7,7 +7,7 @@ from cluster_cli.contract.members import Document, Members, answers, majority
 from cluster_cli.topology.databases import Database
 from cluster_cli.topology.model import Topology
 
-INSTEAD = "give its place to a spare first: cluster db replace {node}"
+INSTEAD = "first replace it with a spare node: cluster db replace {node}"
 
 
 def members(topology: Topology) -> Iterator[Members]:

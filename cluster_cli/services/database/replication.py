@@ -12,7 +12,7 @@ from cluster_cli.topology.names import domain_id
 
 
 def replication_vars(topology: Topology, name: str) -> dict[str, Any]:
-    """Return the variables of a node of a database with a primary; empty for others."""
+    """Return the variables of role replication; empty if the node is not in a database in mode `replication`."""
     found = database_of(topology, name, "replication")
     if found is None:
         return {}

@@ -6,26 +6,47 @@ from dataclasses import dataclass, fields
 
 from cluster_node.mysql import positions
 
-# The source lacks transactions of this node, or no longer has the next ones. From "Error Codes" in MariaDB's
+# The error with which a source refuses a replica: the source lacks transactions that the replica has, or it no
+# longer has the transactions that the replica needs next. The numbers are from "Error Codes" in MariaDB's
 # documentation, and "Server Error Message Reference" in MySQL's.
 DIVERGED, MYSQL_DIVERGED = 1236, 13114
 UNITS = ((86400, "d"), (3600, "h"), (60, "m"))
 STUCK_SECONDS = 5  # a healthy primary acknowledges all writes within this time
-# Not after `cluster db fence`: a node can only rejoin while another one takes writes.
-TWO_WRITERS_HINT = "cluster rejoin NODE, with the node whose own writes are given up (--dry-run shows them)"
+# The hint does not suggest `cluster db fence` first, because a node can only rejoin while another node takes
+# writes.
+TWO_WRITERS_HINT = "cluster rejoin NODE, where NODE is the node whose writes you discard (--dry-run shows them)"
 
 
 @dataclass(frozen=True)
 class NodeState:
-    """The output of the program on the node (cluster_node/replication/state.py).
+    """The state of a node, as the program on the node prints it (cluster_node/replication/state.py).
 
-    running: its server answers. foreign: it has schemas, but was never part of a database of the cluster. blank:
-    it has no data, or an incomplete copy. follows: the node that it follows, or an unknown address. master: see
-    `waits_for_replicas`. clients: replicas that acknowledge. stalled: clients that wait for an acknowledgement;
-    stalled_seconds: the longest wait. position, history: of its binary log. received: position up to which it
-    received changes. stale_password: its replication password is outdated. held: an operator stopped it from
-    applying changes. delay: its delay in seconds; stale_delay: the delay is outdated. strangers: addresses that
-    replicate from it as nodes of the database, but are not in the topology.
+    Attributes:
+        running: Whether its database server answers.
+        blank: Whether it has no data, or only an incomplete copy.
+        foreign: Whether it has schemas, but was never part of a database of the cluster.
+        fenced: Whether a fence blocks its writes.
+        held: Whether an operator stopped it from applying changes.
+        read_only: Whether its server is read-only.
+        master: Whether it acknowledges a write only after a replica has received it.
+        clients: The number of replicas that acknowledge its writes.
+        stalled: The number of client sessions that wait for an acknowledgement.
+        stalled_seconds: How long the oldest of these sessions has waited.
+        follows: The name of the node that it replicates from, or the address if that is not a known node.
+        io: The state of the replication thread that receives changes; "Yes" if it runs.
+        sql: The state of the replication thread that applies changes; "Yes" if it runs.
+        errno: The number of the last replication error.
+        error: The message of the last replication error.
+        acknowledges: Whether it acknowledges the writes that it receives as a replica.
+        lag: Its replication lag in seconds; None if it is unknown.
+        position: The GTID position of its binary log.
+        history: The GTID history of its binary log.
+        received: The GTID position up to which it has received changes.
+        stale_password: Whether its replication password is outdated.
+        delay: The delay with which it applies changes, in seconds.
+        stale_delay: Whether `delay` differs from the configured delay.
+        strangers: The addresses that replicate from it as nodes of the database, but are not in the topology.
+        why: The error message if its server does not answer.
     """
 
     running: bool = False
@@ -56,25 +77,25 @@ class NodeState:
 
     @property
     def follows_nobody(self) -> bool:
-        """Return whether it has data and follows no node."""
+        """Return whether the node has data and replicates from no other node."""
         return self.running and not self.blank and not self.follows
 
     @property
     def waits_for_replicas(self) -> bool:
-        """Return whether it acknowledges a write only when a replica has received it."""
+        """Return whether the node acknowledges a write only after a replica has received it."""
         return self.master
 
     @property
     def writable(self) -> bool:
-        """Return whether it takes writes."""
+        """Return whether the node takes writes."""
         return self.follows_nobody and not self.read_only
 
     @property
     def stuck(self) -> bool:
-        """Return whether its clients wait for replicas that are no longer there.
+        """Return whether writes on this node wait for an acknowledgement that will not come.
 
-        The primary does not notice a broken connection for a quarter of an hour (tcp_retries2 in tcp(7)). Or an
-        acknowledgement came too late: a replica does not repeat it.
+        This has two causes. A replica can be gone: the primary does not notice a broken connection for a quarter
+        of an hour (tcp_retries2 in tcp(7)). Or an acknowledgement came too late, and a replica does not repeat it.
         """
         return self.stalled_seconds >= STUCK_SECONDS
 
@@ -85,22 +106,22 @@ class NodeState:
 
     @property
     def diverged(self) -> bool:
-        """Return whether the source refused its position."""
+        """Return whether the source refused to replicate from this node's position."""
         return self.errno in (DIVERGED, MYSQL_DIVERGED)
 
     @property
     def latest_position(self) -> str:
-        """Return the position up to which it has applied or received changes."""
+        """Return the position up to which the node has applied or received changes."""
         return positions.joined((self.position, self.received))
 
     @property
     def waiting(self) -> int:
-        """Return the number of transactions that it has received and not applied."""
+        """Return the number of transactions that the node has received but not applied."""
         return positions.distance(self.received, self.position)
 
 
 def nodes_without_delay(states: Mapping[str, NodeState | None], names: Iterable[str]) -> list[str]:
-    """Return the nodes without a delay."""
+    """Return the nodes among `names` that answered and have no replication delay."""
     return [name for name in names if (state := states.get(name)) and not state.delay]
 
 

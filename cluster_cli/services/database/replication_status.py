@@ -15,13 +15,13 @@ QUESTION = f"{PROGRAM} look"
 
 
 def member(outcome: Outcome | None) -> dict[str, Any]:
-    """Return the state that a node reports: a NodeState as a dict, and `state`, its role as text."""
+    """Return the state that a node reports: the fields of NodeState, and its role under the key `state`."""
     state = reported_state(outcome)
     return asdict(state) | {"state": role_of(state) if state.running else None}
 
 
 def reported_state(outcome: Outcome | None) -> NodeState:
-    """Return the state in a node's answer. Without a valid answer, its server does not run."""
+    """Return the state in a node's answer. Without a valid answer, its server counts as not running."""
     if outcome and outcome.rc == 0:
         with suppress(ValueError, TypeError):
             return read(outcome.stdout)
@@ -45,10 +45,10 @@ def role_of(state: NodeState) -> str:
 
 
 def describe(database: Database, nodes: Mapping[str, Mapping[str, Any]], chosen: str | None) -> dict[str, Any]:  # noqa: ARG001
-    """Return the state of the whole database. chosen: not used, because the servers report the primary."""
+    """Return the state of the whole database. `chosen` is not used, because the servers report the primary."""
     states = {name: state_of(row) for name, row in nodes.items()}
     writers = [name for name, state in states.items() if state.writable]
-    # A primary without writes is fenced, or is being switched over.
+    # A primary that takes no writes is fenced, or is being switched over.
     primaries = [name for name, state in states.items() if state.follows_nobody and state.waits_for_replicas]
     primary = next(iter(writers or primaries), None) if len(writers or primaries) == 1 else None
     good = [name for name, state in states.items() if primary and state.follows == primary and state.replicates]
@@ -71,7 +71,10 @@ def describe(database: Database, nodes: Mapping[str, Mapping[str, Any]], chosen:
 
 
 def without_failed_replicas(states: Mapping[str, NodeState], primary: str | None) -> NodeState | None:
-    """Return the state of the primary without failed replicas, which it still counts for some seconds."""
+    """Return the state of the primary, with failed replicas left out of `clients`.
+
+    The primary itself still counts a failed replica for a few seconds.
+    """
     if primary is None:
         return None
     running = sum(state.running for name, state in states.items() if name != primary)
@@ -79,7 +82,7 @@ def without_failed_replicas(states: Mapping[str, NodeState], primary: str | None
 
 
 def replica(state: NodeState, primary: NodeState | None, *, running: bool) -> dict[str, Any]:
-    """Return the state of a replica. behind: number of transactions."""
+    """Return the state of a replica. Its key `behind` is the number of transactions that it has not applied."""
     return {
         "running": running,
         "lag_seconds": state.lag if running else None,
@@ -97,7 +100,7 @@ def guarantee(primary: NodeState | None, nodes: int) -> str:
     if primary is None:
         return "no node takes writes; acknowledged writes are on the nodes' disks"
     if not primary.waits_for_replicas:
-        return "writes are acknowledged before a replica has them: if this node fails, they are lost"
+        return "writes are acknowledged before a replica has them: if the primary fails, they are lost"
     if primary.clients == 0:
         return "no replica acknowledges, so writes wait until one does; none is lost"
     if primary.stuck:
@@ -106,7 +109,7 @@ def guarantee(primary: NodeState | None, nodes: int) -> str:
             "unless its replicas return soon"
         )
     if primary.clients == 1:
-        return "every acknowledged write is on the primary and one replica; if that one fails, writes wait"
+        return "every acknowledged write is on the primary and one replica; if that replica fails, writes wait"
     return (
         f"every acknowledged write is on the primary and one of {min(primary.clients, nodes - 1)} replicas; "
         "a failover needs all remaining nodes"
@@ -114,7 +117,7 @@ def guarantee(primary: NodeState | None, nodes: int) -> str:
 
 
 def problems(database: Database, row: Mapping[str, Any]) -> Iterator[tuple[str, str]]:
-    """Yield problems as (node, sentence). node is empty for the whole database."""
+    """Yield problems as (node, sentence). The node is empty for a problem of the whole database."""
     if len(row["writers"]) > 1:
         where = " and ".join(f"{name} (at {row['nodes'][name]['position']})" for name in row["writers"])
         yield "", f"{where} both take writes: {TWO_WRITERS_HINT}"
@@ -122,7 +125,10 @@ def problems(database: Database, row: Mapping[str, Any]) -> Iterator[tuple[str, 
     if primary and (not (primary["master"] and primary["clients"]) or state_of(primary).stuck):
         yield "", row["guarantee"]
     for address in primary["strangers"] if primary else ():
-        yield "", f"{address} is not a node of it, but acknowledges its writes (cluster up --only database)"
+        yield (
+            "",
+            f"{address} is not a node of the database, but acknowledges its writes (cluster up --only database)",
+        )
     for name, each in row["nodes"].items():
         if each["state"] is None:
             yield name, f"its server does not run ({each['why'] or 'no reason given'})"
@@ -138,7 +144,7 @@ def problems(database: Database, row: Mapping[str, Any]) -> Iterator[tuple[str, 
 
 
 def next_command(name: str, row: Mapping[str, Any], node: str) -> str:
-    """Return the command for a problem of a node; node is empty for the whole database `name`."""
+    """Return the command that solves a problem of a node, or of the whole database if `node` is empty."""
     if len(row["writers"]) > 1:
         least_followed = min(row["writers"], key=lambda writer: row["nodes"][writer]["clients"])
         return f"cluster rejoin {least_followed} --dry-run"

@@ -1,4 +1,4 @@
-"""The note that nodes keep during a restore of a running database, so that it can be continued or undone."""
+"""The note about a restore of a running database. Nodes keep it so that the restore can be continued or undone."""
 
 import json
 import shlex
@@ -8,10 +8,13 @@ from typing import Any
 
 PATH = "/var/lib/cluster/restore.json"
 QUESTION = f"test -e {PATH} && echo restore $(cat {PATH})"
+# The phases of a restore, in order: the data is replaced; the first nodes copy the restored data; writes are
+# allowed again; the remaining nodes copy the data; the restore is complete.
 RESTORING, JOINING, OPENING, FILLING, RESTORED = "restoring", "joining", "opening", "filling", "restored"
+# The phases of an undo, in order: the old data is put back; the nodes start again; the undo is complete.
 UNDOING, REOPENING, UNDONE = "undoing", "reopening", "undone"
-HALF = (RESTORING, UNDOING)  # data is being replaced: no server may be started
-SHUT = (*HALF, JOINING)  # no writes are allowed
+HALF = (RESTORING, UNDOING)  # phases in which data is being replaced, so no server may be started
+SHUT = (*HALF, JOINING)  # phases in which no writes are allowed
 ENDED = (RESTORED, UNDONE)
 
 
@@ -19,13 +22,24 @@ ENDED = (RESTORED, UNDONE)
 class Note:
     """The state of a restore.
 
-    phase: a constant above. seed: the node that gets the data first, and from which the others copy it. source:
-    the backup node. to: the restored time or position, as text. at, backup: the options of the command. sequence:
-    the first GTID sequence afterwards, 0 while it is unknown. fenced: whether the database was fenced before.
-    began: ISO 8601. node: the restored node; empty for the whole database. group, seqno: as in
-    databases/restored_position.py; for a whole Galera database, the new group. spent: for MySQL, GTIDs that must
-    not be used again in the restored history (numbers.py); unspent: GTIDs that must not be used again after an
-    undo, because the restored history may have used them.
+    Attributes:
+        database: The name of the database.
+        phase: One of the phases above.
+        seed: The node that gets the restored data first. The other nodes copy the data from it.
+        source: The backup node that provides the backup.
+        to: The time or position that is restored, as text for messages.
+        at: The value of the option `--at` of `cluster restore`.
+        backup: The value of the option `--backup` of `cluster restore`.
+        sequence: The first GTID sequence number after the restore; 0 while it is unknown.
+        fenced: Whether the database was fenced before the restore.
+        began: When the restore began, in ISO 8601 format.
+        node: The node that is restored; empty if the whole database is restored.
+        group: The Galera group of the restored data. If a whole Galera database is restored, it is the new group.
+        seqno: The sequence number of the restored data in that Galera group.
+        spent: Only for MySQL: the GTIDs that must not be used again in the restored history (see
+            operations/backups/gtid_numbers.py).
+        unspent: Only for MySQL: the GTIDs that must not be used again after an undo, because the restored history
+            may have used them.
     """
 
     database: str
@@ -45,7 +59,7 @@ class Note:
     unspent: str = ""
 
     def text(self) -> str:
-        """Return it as JSON."""
+        """Return the note as JSON."""
         return json.dumps(asdict(self))
 
 
@@ -67,12 +81,15 @@ def parse_answer(text: str) -> Note | None:
 
 
 def told(notes: Iterable[Note]) -> Note | None:
-    """Return the most important of several notes: on the whole database first, then unfinished ones."""
+    """Return the most important of several notes.
+
+    A note on the whole database comes before a note on one node, and an unfinished restore before a finished one.
+    """
     return min(notes, key=lambda note: (bool(note.node), note.phase in ENDED), default=None)
 
 
 def next_command(database: str, phase: str, node: str) -> str:
-    """Return the command that continues an interrupted restore. node: the restored one; empty for all."""
+    """Return the command that continues an interrupted restore of `node`, or of the database if it is empty."""
     command = f"cluster restore {shlex.quote(database)}"
     if node:
         command += f" --node {shlex.quote(node)}"
@@ -110,7 +127,7 @@ def predicate(note: Note) -> str:
 
 
 def node_predicate(note: Note, verb: str) -> str:
-    """Return a note on a single node as a sentence without its subject. verb: the command of the restore."""
+    """Return a note on a single node as a sentence without its subject. `verb` is the restore command."""
     if note.phase == RESTORED:
         return f"has {note.node} restored from a backup; the old data is kept: {verb} --delete-previous, or --undo"
     if note.phase == UNDONE:

@@ -10,7 +10,7 @@ from cluster_cli.topology.separate_nodes import shared_nodes
 
 MOST_MEMBERS = 9  # MySQL's manual, "Group Replication Limitations"
 LEAST_VOTES = 3  # with two, the loss of one node is the loss of the majority
-LEAST_AT_ONCE = 2  # the primary, and a replica that can take over
+LEAST_UNDELAYED = 2  # minimum number of nodes without a delay: the primary, and a replica that can take over
 
 
 def the_engine_has_the_mode(topology: Topology) -> Iterator[Problem]:
@@ -38,7 +38,7 @@ def nodes_form_a_majority(topology: Topology) -> Iterator[Problem]:
             what = f"{count} node{'s' if count != 1 else ''} {has} no majority if half of them fail"
             hint = "use three nodes, or five"
             if database.mode == "galera" and count == 2 and database.arbiter is None:
-                hint += "; or two, and an `arbiter` on a third"
+                hint += "; or two nodes, and an `arbiter` on a third node"
             yield Problem(path, what, hint)
         elif database.mode == "group_replication" and count > MOST_MEMBERS:
             yield Problem(path, f"a group has at most {MOST_MEMBERS} nodes", "use fewer")
@@ -58,7 +58,7 @@ def the_arbiter_is_another_node(topology: Topology) -> Iterator[Problem]:
 
 
 def one_database_per_node(topology: Topology) -> Iterator[Problem]:
-    """Report nodes with two databases."""
+    """Report nodes that are in two databases."""
     return shared_nodes(topology, "databases", ("nodes", "arbiter"), topology.databases, "database")
 
 
@@ -83,7 +83,7 @@ def account_names_are_free(topology: Topology) -> Iterator[Problem]:
 
 
 def delayed_nodes_are_replicas(topology: Topology) -> Iterator[Problem]:
-    """Report delayed nodes in other modes, and databases without two nodes that are not delayed."""
+    """Report delayed nodes outside mode `replication`, and databases with fewer than two undelayed nodes."""
     for name, database in topology.databases.items():
         path: FieldPath = ("databases", name, "delayed")
         if not database.delayed:
@@ -97,13 +97,13 @@ def delayed_nodes_are_replicas(topology: Topology) -> Iterator[Problem]:
             if node not in database.nodes:
                 what = f"{node} is not a node of database {name}"
                 yield Problem((*path, node), what, did_you_mean(node, database.nodes) or "add it to `nodes`")
-        prompt = [node for node in database.nodes if node not in database.delayed]
-        if not prompt:
+        undelayed = [node for node in database.nodes if node not in database.delayed]
+        if not undelayed:
             yield Problem(
                 path, "all nodes are delayed, so none would take writes", "keep two nodes without a delay"
             )
-        elif len(prompt) < LEAST_AT_ONCE:
-            what = f"only {prompt[0]} is not delayed, so no other node could take over immediately"
+        elif len(undelayed) < LEAST_UNDELAYED:
+            what = f"only {undelayed[0]} is not delayed, so no other node could take over immediately"
             yield Problem(path, what, "keep two nodes without a delay: add a node, or delay fewer")
 
 
@@ -122,7 +122,7 @@ def standbys_hold_no_data(topology: Topology) -> Iterator[Problem]:
 
 
 def spares_hold_nothing(topology: Topology) -> Iterator[Problem]:
-    """Report spares that have another task, or that are for databases of different engines."""
+    """Report spare nodes that have another task, or that are spares for databases of different engines."""
     busy = dict.fromkeys(topology.backup.nodes if topology.backup else (), "keeps backups")
     for name, database in topology.databases.items():
         busy |= dict.fromkeys(database.standby, f"is a standby of database {name}")

@@ -1,4 +1,4 @@
-"""Server variables and lines for my.cnf, as the roles get them."""
+"""Server variables and lines for my.cnf, in the form that the roles expect."""
 
 import re
 from collections.abc import Iterator
@@ -9,13 +9,14 @@ from cluster_cli.topology.databases import Database
 ZONE = "default_time_zone"
 ZONES = "tzdata"  # the package with time zones
 OFFSET = re.compile(r"system|[+-]\d{1,2}:\d{2}", re.IGNORECASE)
-# Variables whose values are YES and NO. All other switches are ON and OFF, where the server reads `yes` as OFF.
+# Variables whose values are YES and NO. All other switches must be ON or OFF, because the server reads `yes` as
+# OFF for them.
 YES_NO = {"updatable_views_with_limit", "secure_timestamp", "slave_run_triggers_for_rbr"}
 WORDS = {"yes": "ON", "no": "OFF"}
 
 
 class Line(NamedTuple):
-    """An option in my.cnf. value: None if it has none."""
+    """An option in my.cnf. `value` is None for an option without a value."""
 
     name: str
     value: str | None
@@ -30,15 +31,16 @@ def lines(my_cnf: str | None) -> Iterator[Line]:
 
 
 def named_zone(database: Database) -> str:
-    """Return the time zone of a server if it has a name; empty for an offset, or without the setting."""
+    """Return the server's time zone if it is given by name; empty if it is an offset, or is not set."""
     zone = str(database.settings.get(ZONE, ""))
     return "" if OFFSET.fullmatch(zone) else zone
 
 
 def server_options(database: Database) -> dict[str, Any]:
-    """Return the variables of the roles for options of the server.
+    """Return the role variables for the options of the server.
 
-    A named time zone is not among the settings, because a server without tables of time zones would not start.
+    A named time zone is returned separately from the settings, because a server that has no time zone tables yet
+    would not start with it.
     """
     zone = named_zone(database)
     settings = {name: written(name, value) for name, value in database.settings.items()}

@@ -23,11 +23,11 @@ from cluster_cli.topology.model import Topology
 MARIADB, MYSQL = ("mariadb-backup", "mariadb-client", "mariadb-server"), ("mysql-client", "mysql-server")
 CLIENT = "python3-pymysql"
 REPLICATION = {"mariadb": (*MARIADB, CLIENT, "socat", ZONES), "mysql": (*MYSQL, CLIENT, ZONES)}
-ROOM = "cluster-room"  # stops a server before its disk is full
+ROOM = "cluster-room"  # the unit that stops a database server before its disk is full
 
 
 def on_node(cluster: Cluster, node: str) -> Iterator[Role]:
-    """Yield the roles of the database servers, and of their health checks for load balancers."""
+    """Yield the roles of the database servers, and role doorbell, which answers load balancers' health checks."""
     topology = cluster.topology
     if found := spare_vars(topology, node):
         yield Role("spare", found)

@@ -53,12 +53,12 @@ def time_zones_exist(topology: Topology) -> Iterator[Problem]:
 
 
 def may_exist(zone: str) -> bool:
-    """Return whether this machine knows a time zone. If it knows none, every valid name may exist."""
+    """Return whether a time zone may exist. If the control machine knows no zones, any valid name is accepted."""
     return bool(re.fullmatch(ZONE_NAME, zone)) and (is_known_zone(zone) or not is_known_zone("UTC"))
 
 
 def is_known_zone(zone: str) -> bool:
-    """Return whether this machine knows a time zone."""
+    """Return whether the control machine knows a time zone."""
     try:
         ZoneInfo(zone)
     except (ZoneInfoNotFoundError, ValueError, OSError):
@@ -67,9 +67,10 @@ def is_known_zone(zone: str) -> bool:
 
 
 def name_case_fits(topology: Topology) -> Iterator[Problem]:
-    """Report lower_case_table_names for MySQL, which can be chosen only when the data directory is created.
+    """Report uses of lower_case_table_names that cannot work.
 
-    MariaDB accepts it. Then no two schemas may differ only in upper and lower case.
+    MySQL allows the setting only when its data directory is created, so it is always refused there. MariaDB
+    accepts it, but then no two schemas may differ only in upper and lower case.
     """
     for path, name, value in options(topology):
         if variable_name(name) != NAME_CASE or plain(value) == "off":  # 0, the default

@@ -1,10 +1,10 @@
 """Clients and quoting for SQL statements from the control machine."""
 
-# Clients for the local socket of a server. From 11.4 on, MariaDB's client uses TLS there too, and refuses the
-# certificates of a private authority.
+# The client commands for the local socket of a server. MariaDB needs --skip-ssl: from 11.4 on, its client uses TLS
+# on the socket too, and refuses the certificates of a private authority.
 CLIENT_COMMANDS = {"mariadb": "mariadb --no-defaults --skip-ssl", "mysql": "mysql --no-defaults"}
 MARIADB_COMMAND = CLIENT_COMMANDS["mariadb"]
-# The transactions that a MySQL server no longer has in its binary logs, as one set.
+# Prints the transactions that a MySQL server no longer has in its binary logs, as one GTID set.
 PURGED_GTIDS_COMMAND = (
     "mysql --no-defaults --connect-timeout=3 -BN --raw -e \"SELECT REPLACE(@@GLOBAL.gtid_purged, '\\n', '')\""
 )

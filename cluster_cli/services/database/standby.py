@@ -1,4 +1,4 @@
-"""Standbys of databases, with a server for each database."""
+"""Standbys: nodes that keep a copy of databases, and run one database server for each of them."""
 
 from collections.abc import Iterator
 from typing import Any
@@ -14,7 +14,7 @@ from cluster_cli.topology.databases import DATABASE_PORT, REPLICATION_ACCOUNT, D
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.names import domain_id
 
-MEMORY_PERCENT = 40  # of the node's memory, for the buffer pools of all its servers
+MEMORY_PERCENT = 40  # share of the node's memory for the buffer pools of all its standby servers together
 SECOND = 1000
 METRICS = "/var/lib/cluster-standby/{}/standby.prom"
 

@@ -18,7 +18,10 @@ def rows(outcome: Outcome | None) -> dict[str, dict[str, Any]]:
 
 
 def member(said: Mapping[str, Any] | None) -> dict[str, Any]:
-    """Return the state of a copy for `cluster status`. said: its answer (cluster_node/standby/state.py)."""
+    """Return the state of a standby copy for `cluster status`.
+
+    `said` is what the standby node reported about that copy (cluster_node/standby/state.py).
+    """
     row = said or {"why": "it does not answer"}
     return {
         "state": state(row),
@@ -34,7 +37,7 @@ def member(said: Mapping[str, Any] | None) -> dict[str, Any]:
 
 
 def follows(row: Mapping[str, Any]) -> bool:
-    """Return whether it receives and applies changes."""
+    """Return whether a standby copy receives and applies changes."""
     return bool(row.get("io") == row.get("sql") == "Yes")
 
 
@@ -48,7 +51,7 @@ def state(row: Mapping[str, Any]) -> str | None:
 
 
 def problems(name: str, database: Database, standby: Mapping[str, Mapping[str, Any]]) -> Iterator[tuple[str, str]]:
-    """Yield problems as (node, sentence). standby: the standbys of database `name`, by node."""
+    """Yield problems as (node, sentence). `standby` has the state of each standby of database `name`, by node."""
     for node, row in standby.items():
         wanted = database.standby[node] // SECOND
         limit, lag = wanted + max(1, database.max_lag // SECOND), row["lag_seconds"]

@@ -18,7 +18,8 @@ from cluster_cli.topology.model import Topology
 
 FENCES = {"mariadb": "/etc/mysql/mariadb.conf.d/99-fenced.cnf", "mysql": "/etc/mysql/conf.d/99-fenced.cnf"}
 
-NO_ROOM = "/run/cluster-room/ended"  # role doorbell writes it if it stopped a server because of a full disk
+# Role doorbell (the health check service) writes this file when it stops a server because the disk is full.
+NO_ROOM = "/run/cluster-room/ended"
 
 
 class Mode(Protocol):
@@ -27,18 +28,18 @@ class Mode(Protocol):
     QUESTION: str
 
     def member(self, outcome: Outcome | None) -> dict[str, Any]:
-        """Return the state that a node reports, with `state`, which is None if its server does not answer."""
+        """Return the state that a node reports. Its key `state` is None if the server does not answer."""
 
     def describe(
         self, database: Database, nodes: Mapping[str, Mapping[str, Any]], chosen: str | None
     ) -> dict[str, Any]:
-        """Return the state of the whole database. chosen: the node to which load balancers send writes."""
+        """Return the state of the whole database. `chosen` is the node to which load balancers send writes."""
 
     def problems(self, database: Database, row: Mapping[str, Any]) -> Iterator[tuple[str, str]]:
-        """Yield problems as (node, sentence). node is empty for the whole database."""
+        """Yield problems as (node, sentence). The node is empty for a problem of the whole database."""
 
     def next_command(self, name: str, row: Mapping[str, Any], node: str) -> str:
-        """Return the command for a problem of a node; node is empty for the whole database `name`."""
+        """Return the command that solves a problem of a node, or of the whole database if `node` is empty."""
 
 
 MODES: Mapping[str, Mode] = {
@@ -60,11 +61,16 @@ def described(
     name: str,
     found: Mapping[str, Outcome],
     chosen: str | None = None,
-    beside: Mapping[str, Outcome] | None = None,
+    standby_answers: Mapping[str, Outcome] | None = None,
 ) -> dict[str, Any]:
     """Return the state of a database, its nodes and its standbys.
 
-    found: answers to `question`, by node; beside: answers of standbys to their question.
+    Args:
+        topology: The topology of the cluster.
+        name: The name of the database.
+        found: The answer of each database node to the command from `question`.
+        chosen: The node to which load balancers send writes, if any.
+        standby_answers: The answer of each standby node to `standby.QUESTION`.
     """
     database = topology.databases[name]
     mode = MODES[database.mode]
@@ -79,7 +85,8 @@ def described(
         "no_room": [node for node, answer in found.items() if "no_room" in answer.stdout.splitlines()],
         "nodes": nodes,
         "standby": {
-            node: standby.member(standby.rows((beside or {}).get(node)).get(name)) for node in database.standby
+            node: standby.member(standby.rows((standby_answers or {}).get(node)).get(name))
+            for node in database.standby
         },
     }
     row["spares"] = list(database.spares)
@@ -87,9 +94,10 @@ def described(
 
 
 def restore(found: Mapping[str, Outcome]) -> dict[str, str] | None:
-    """Return an unconfirmed restore of a database, with a sentence about the next step; None if there is none.
+    """Return the restore of a database that is not confirmed yet; None if there is none.
 
-    node: the restored node; empty for the whole database.
+    In the result, `node` is the restored node, or empty for the whole database. `told` is a sentence about the
+    state and the next step.
     """
     note = notes.told(each for answer in found.values() if (each := notes.parse_answer(answer.stdout)))
     if note is None:
@@ -99,7 +107,7 @@ def restore(found: Mapping[str, Outcome]) -> dict[str, str] | None:
 
 
 def client_addresses(topology: Topology, database: Database) -> dict[str, str]:
-    """Return the addresses for clients, `write` and `read`, as ADDRESS:PORT; empty without a load balancer."""
+    """Return the `write` and `read` addresses for clients, each as "ADDRESS:PORT"; empty without a balancer."""
     balancer = topology.load_balancers.get(database.through or "")
     if balancer is None or not balancer.virtual_ips:
         return {}
@@ -110,21 +118,21 @@ def client_addresses(topology: Topology, database: Database) -> dict[str, str]:
 def problems(
     topology: Topology, rows: Mapping[str, Mapping[str, Any]], reachable: Mapping[str, bool]
 ) -> Iterator[StatusProblem]:
-    """Yield each problem. reachable: by node; unreachable nodes are reported elsewhere."""
+    """Yield each problem. `reachable` says which nodes answered; unreachable nodes are reported elsewhere."""
     for name, row in rows.items():
         yield from problems_of_all(name, row, unreachable=not any(reachable.get(node) for node in row["nodes"]))
         yield from problems_of_nodes(name, topology.databases[name], row, reachable)
 
 
 def fenced(name: str) -> str:
-    """Return the sentence about a fenced database, which the verification also uses."""
+    """Return the sentence about a fenced database. `cluster verify` uses it too."""
     return f"database {name} is fenced: it takes no writes until `cluster db unfence {name}`"
 
 
 def problems_of_all(name: str, row: Mapping[str, Any], *, unreachable: bool) -> Iterator[StatusProblem]:
     """Yield the problems of a whole database: an unfinished restore, a fence, and no node that takes writes.
 
-    unreachable: whether no node answers, so that only `cluster up` can help.
+    `unreachable` is true if no node of the database answers. Then only `cluster up` can help.
     """
     if (restore := row["restore"]) and restore["phase"] not in notes.ENDED:
         command = notes.next_command(name, restore["phase"], restore["node"])
@@ -139,7 +147,7 @@ def problems_of_all(name: str, row: Mapping[str, Any], *, unreachable: bool) -> 
 def problems_of_nodes(
     name: str, database: Database, row: Mapping[str, Any], reachable: Mapping[str, bool]
 ) -> Iterator[StatusProblem]:
-    """Yield the problems of its reachable nodes and standbys, and those that the replication mode reports."""
+    """Yield the problems of a database's reachable nodes and standbys, and those that its mode reports."""
     for node in row["no_room"]:
         text = f"{node}: its disk is full, so its server of {name} was stopped; it starts when there is space"
         yield StatusProblem(text, f"cluster exec -n {node} 'df -h'")
@@ -179,14 +187,14 @@ def questions(topology: Topology, host: Host) -> dict[str, str]:
 
 def described_all(answers: Answers) -> dict[str, Any]:
     """Return the state of each database."""
-    own, beside = answers.to("database"), answers.to("standby")
+    own, standby_answers = answers.to("database"), answers.to("standby")
     return {
         name: described(
             answers.topology,
             name,
             {node: own[node] for node in each.nodes},
             writer(answers, name),
-            {node: beside[node] for node in each.standby},
+            {node: standby_answers[node] for node in each.standby},
         )
         for name, each in answers.topology.databases.items()
     }

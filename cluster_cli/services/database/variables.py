@@ -13,11 +13,11 @@ from cluster_cli.topology.model import Topology
 from cluster_cli.topology.monitoring import MONITORING_ACCOUNT
 from cluster_cli.topology.names import group_name
 
-NEVER = -1  # a limit that no replica meets, so that the node serves no reads
+NEVER = -1  # a maximum lag that no replica meets, so that the node serves no reads
 
 
 def server_vars(topology: Topology, node: str, mode: str) -> dict[str, Any]:
-    """Return the variables of a database server, with the mode as prefix; empty for other nodes."""
+    """Return the variables of a database server, prefixed with the mode; empty if the node has no such server."""
     found = database_of(topology, node, mode)
     if found is None:
         return {}
@@ -49,7 +49,7 @@ def server_vars(topology: Topology, node: str, mode: str) -> dict[str, Any]:
 
 
 def doorbell_vars(topology: Topology, node: str) -> dict[str, Any]:
-    """Return the variables of the health checks of a database node; empty for other nodes."""
+    """Return the variables of role doorbell, the HTTP health check of a database node; empty for other nodes."""
     found = database_of(topology, node)
     if found is None:
         return {}

@@ -32,7 +32,7 @@ def rollback_leaves_time_to_connect(topology: Topology) -> Iterator[Problem]:
 
 
 def ports_are_free(cluster: Cluster) -> Iterator[Problem]:
-    """Report ports that two services of a node use, at the service whose port can be changed."""
+    """Report ports that two services of a node use. The problem is reported at the port that users can change."""
     seen: dict[tuple[str, int], list[Listener]] = {}
     reported: set[FieldPath] = set()
     for listener in sorted(cluster.listeners(), key=lambda each: each.path[-1] in CHANGEABLE):

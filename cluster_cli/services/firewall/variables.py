@@ -41,7 +41,7 @@ def rules(cluster: Cluster, name: str) -> list[Rule]:
 
 
 def port_rule(topology: Topology, protocol: str, port: int, address: str, listeners: list[Listener]) -> Rule:
-    """Return the rule for a port. address: empty for all addresses."""
+    """Return the rule for a port. An empty `address` means all addresses of the node."""
     sources = collapsed(topology, *(listener.sources for listener in listeners))
     if address and any(is_ipv6(source) != is_ipv6(address) for source in sources):
         sources = [source for source in sources if is_ipv6(source) == is_ipv6(address)]
@@ -57,7 +57,7 @@ def port_rule(topology: Topology, protocol: str, port: int, address: str, listen
 
 
 def is_ipv6(text: str) -> bool:
-    """Return whether an address or a network is one of IPv6."""
+    """Return whether an address or a network is IPv6."""
     return ":" in text
 
 
@@ -67,7 +67,10 @@ def counter_name(address: str) -> str:
 
 
 def vrrp_rules(topology: Topology, name: str) -> list[Rule]:
-    """Return the rules for VRRP advertisements of the load balancer's other nodes (RFC 5798), for both modes."""
+    """Return the rules for VRRP advertisements (RFC 5798) from the load balancer's other nodes.
+
+    The rules allow both unicast and multicast.
+    """
     balancer = balancer_of(topology, name)
     if balancer is None:
         return []

@@ -1,7 +1,7 @@
 """Schedule the security updates of each node, so that enough redundant nodes stay available.
 
-Debian's own timer starts them on the node, without the control machine. A node does not check whether the others
-are healthy before it begins, and the clocks must be synchronised.
+Debian's own timer starts the updates on the node, without the control machine. A node does not check whether the
+other nodes are healthy before it begins, so the schedule relies on synchronised clocks.
 """
 
 from collections import Counter
@@ -17,14 +17,20 @@ from cluster_cli.topology.model import Topology
 from cluster_cli.topology.problems import Problem
 
 MINUTES_A_DAY = 24 * 60
-SHORTEST = 15  # minimum minutes of a slot, for the package index, a few packages and a reboot
-LARGE = 17  # from this size on, several nodes of a group may be unavailable: the default window has 16 slots
-WORKING_SHARE = 0.75  # of a slot, for the updates; the rest is for the reboot
+SHORTEST = 15  # minimum length of a slot in minutes: enough for the package index, a few packages and a reboot
+# In a group of this size or more, several nodes may update at once, because the default window has only 16 slots.
+LARGE = 17
+WORKING_SHARE = 0.75  # share of a slot that is for the updates; the rest is for the reboot
 
 
 @dataclass(frozen=True)
 class Slot:
-    """The part of the update window for a node. begin: minutes after the start of the window; length: minutes."""
+    """The part of the update window in which a node installs its updates.
+
+    Attributes:
+        begin: The start of the slot, in minutes after the start of the window.
+        length: The length of the slot in minutes.
+    """
 
     begin: int
     length: int
@@ -49,10 +55,10 @@ class Limit:
 
 
 def limits(cluster: Cluster) -> list[Limit]:
-    """Return the limit of each group of nodes that do the same work.
+    """Return how many nodes may update at once, for each group of nodes that do the same work.
 
-    It is one node at a time. If the window is too short for that, it is a quarter of each group. Groups with
-    `one_at_a_time` that are not LARGE always update one node at a time.
+    The limit is one node. If the window is too short for that, the limit is a quarter of each group. A group with
+    `one_at_a_time` and fewer than LARGE nodes always updates one node at a time.
     """
     topology, window = cluster.topology, window_minutes(cluster.topology)
     groups = [(group, frozenset(group.nodes) & topology.nodes.keys()) for group in cluster.members()]
@@ -70,13 +76,14 @@ def strictly_in_turns(group: Members) -> bool:
 
 
 def assign(topology: Topology, group_limits: Sequence[Limit]) -> dict[str, int]:
-    """Return the turn of each node, starting at 0: the first in which none of its groups is at its limit.
+    """Return the turn of each node, counted from 0.
 
-    This is greedy graph colouring in the order of the file.
+    A node gets the first turn in which none of its groups is at its limit. This is greedy graph colouring, in the
+    order of the topology file.
     """
-    used: Counter[tuple[int, int]] = Counter()  # nodes by group and turn
+    used: Counter[tuple[int, int]] = Counter()  # number of nodes, by group and turn
     turn_of: dict[str, int] = {}
-    limits_of: dict[str, list[tuple[int, int]]] = {}  # the groups of each node, and how many at once
+    limits_of: dict[str, list[tuple[int, int]]] = {}  # for each node: (number of a group, limit of that group)
     for number, limit in enumerate(group_limits):
         for node in limit.nodes:
             limits_of.setdefault(node, []).append((number, limit.at_once))
@@ -108,7 +115,7 @@ def slots(topology: Topology, services: Services) -> dict[str, Slot]:
 
 
 def clock(topology: Topology, minute: int) -> str:
-    """Return the time of day, HH:MM, at a minute of the window."""
+    """Return the time of day, in the format "HH:MM", at a number of minutes after the start of the window."""
     hours, rest = topology.hardening.updates.start.split(":")
     at = (int(hours) * 60 + int(rest) + minute) % MINUTES_A_DAY
     return f"{at // 60:02}:{at % 60:02}"

@@ -54,7 +54,7 @@ def alerts(topology: Topology, monitoring: Monitoring) -> Iterator[Alert]:
     yield Alert(
         "ErrorsServed",
         f"100 * sum {BY} ({errors}) / sum {BY} ({answers}) > {limits.error_percent}"
-        f" unless max {BY} ({always_up}) == 0",  # another alert covers it
+        f" unless max {BY} ({always_up}) == 0",  # alert BackendEmpty covers a backend without servers
         "critical",
         f"<value> % of what {backend} answers are errors",
         now,

@@ -12,7 +12,7 @@ from cluster_cli.topology.walks import backends
 
 
 def backends_have_servers(topology: Topology) -> Iterator[Problem]:
-    """Report backends without servers, and servers that are not at exactly one place."""
+    """Report backends without servers, and servers that do not have exactly one of `node` and `address`."""
     for path, _, backend in backends(topology):
         if not backend.server_names:
             yield Problem(
@@ -31,14 +31,16 @@ def backends_have_servers(topology: Topology) -> Iterator[Problem]:
 
 
 def backups_are_servers(topology: Topology) -> Iterator[Problem]:
-    """Report backup servers that do not exist, and backends without other servers."""
+    """Report backup servers that do not exist, and backends that have only backup servers."""
     for path, _, backend in backends(topology):
         for i, name in enumerate(backend.backup):
             if name not in backend.server_names:
                 hint = did_you_mean(name, backend.server_names)
                 yield Problem((*path, "backup", i), f"the backend has no server {name}", hint)
         if backend.backup and set(backend.server_names) <= set(backend.backup):
-            yield Problem((*path, "backup"), "all servers are backup servers", "leave out those for normal times")
+            yield Problem(
+                (*path, "backup"), "all servers are backup servers", "remove the regular servers from `backup`"
+            )
 
 
 def backends_have_weight(topology: Topology) -> Iterator[Problem]:
@@ -50,14 +52,14 @@ def backends_have_weight(topology: Topology) -> Iterator[Problem]:
             continue
         if any(is_drained(topology, each) for each in known):
             what = "every server of this backend is drained or has weight 0, so none would get traffic"
-            yield Problem((*path, "nodes"), what, "let one of them return: cluster node undrain NODE")
+            yield Problem((*path, "nodes"), what, "undrain one of them: cluster node undrain NODE")
         else:
             what = "every server of this backend has weight 0, so none would get traffic"
             yield Problem((*path, "nodes"), what, "give one of them a weight of 1 or more")
 
 
 def verified_servers_have_a_name(topology: Topology) -> Iterator[Problem]:
-    """Report TLS to servers without a name to verify. Any certificate of the authority would be accepted."""
+    """Report verified TLS to servers without a `name`. Any certificate of the authority would be accepted."""
     for path, _, backend in backends(topology):
         if backend.tls and backend.tls.verify and not backend.tls.name:
             what = "the certificates of the servers cannot be verified without a name"
@@ -91,7 +93,7 @@ def unsupported(topology: Topology, backend: Backend) -> Iterator[tuple[FieldPat
     elif backend.send_proxy == "v2":
         yield ("send_proxy",), "sends only version 1 of the PROXY protocol", "use `send_proxy: v1`"
     if backend.backup and (backend.balance == "source" or backend.sticky != "none"):
-        what = "has no backup servers if clients stay with their server"
+        what = "does not support backup servers if clients are kept on one server"
         yield ("backup",), what, "use `balance: roundrobin` and `sticky: none`"
     for name, server in backend.servers.items():
         address = server.address or ""

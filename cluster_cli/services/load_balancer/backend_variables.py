@@ -58,7 +58,7 @@ def cookie_name(backend: str) -> str:
 
 
 def tls_vars(tls: ServerTls, access: Access) -> dict[str, Any]:
-    """Return the settings of TLS to the servers. authority: a path on the control machine, or empty."""
+    """Return the settings of TLS to the servers. `authority` is a path on the control machine, or empty."""
     return {"name": tls.name or "", "verify": tls.verify, "authority": file_path(access, tls.authority)}
 
 
@@ -70,15 +70,15 @@ def file_path(access: Access, name: str | None) -> str:
 def check_type(topology: Topology, engine: str, backend: Backend) -> str:
     """Return the type of the health check.
 
-    nginx has no active checks. `cluster status` and the monitoring check its servers instead, and know no page of
-    an application.
+    nginx has no active checks, so `cluster status` and the monitoring check its servers instead. They use TCP if
+    the cluster does not manage the web service, because they do not know its health page then.
     """
     kind = backend.check_type
     return "tcp" if engine == "nginx" and kind == "http" and not managed_health_path(topology, backend) else kind
 
 
 def check_vars(check: Check, kind: str, path: str) -> dict[str, Any]:
-    """Return a health check for the role. path: the default one."""
+    """Return a health check for the role. `path` is used if the check has no path of its own."""
     return {
         "type": kind,
         **({"port": check.port} if check.port else {}),
@@ -124,10 +124,10 @@ def place(server: Server, addresses: Mapping[str, str], names: frozenset[str]) -
 
 
 def share(topology: Topology, backend: Backend, name: str, server: Server) -> dict[str, Any]:
-    """Return the weight of a server, and whether it gets traffic only while all others are down.
+    """Return the weight of a server, and whether it gets traffic only while all other servers are down.
 
-    If one server takes all connections, its service decides which one accepts them. There, a drained server is the
-    last choice instead of having no weight.
+    In a backend with `one_at_a_time`, the service decides which server accepts connections, and that can be a
+    drained one. So a drained server becomes a backup server there, instead of getting weight 0.
     """
     last = backend.one_at_a_time and is_drained(topology, server)
     return {

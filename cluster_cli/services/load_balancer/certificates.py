@@ -55,6 +55,6 @@ def source(certificate: ServerCertificate) -> Literal["authority", "files", "acm
 
 
 def certificate_files(certificate: ServerCertificate) -> tuple[str, str] | None:
-    """Return the paths of a certificate and its key in the operator's files."""
+    """Return the paths of the user's own certificate and key; None unless both are given."""
     given = certificate.certificate, certificate.key
     return (given[0], given[1]) if given[0] and given[1] else None

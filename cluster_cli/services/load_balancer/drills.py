@@ -1,4 +1,4 @@
-"""What drills can break of load balancers."""
+"""The load balancers as targets of `cluster drill`."""
 
 from collections.abc import Iterator
 
@@ -14,7 +14,7 @@ KEEPALIVED = "/etc/keepalived/keepalived.conf"
 
 
 def drills(topology: Topology) -> Iterator[DrillTarget]:
-    """Yield each load balancer and its virtual IPs. It survives a failure if another node can take them over."""
+    """Yield each load balancer and its virtual IPs. It survives a failure if another node can take over."""
     for group in balancers(topology):
         name, balancer = group.name, topology.load_balancers[group.name]
         yield DrillTarget(

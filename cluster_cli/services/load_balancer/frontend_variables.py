@@ -17,7 +17,7 @@ HTTPS_PORT = 443  # HSTS is useful only on this port
 def frontend_vars(
     owner: str, balancer: LoadBalancer, name: str, addresses: Sequence[IPAddress | str]
 ) -> dict[str, Any]:
-    """Return a frontend for the role. owner: name of the load balancer."""
+    """Return a frontend for the role. `owner` is the name of its load balancer."""
     frontend = balancer.frontends[name]
     needed = named_certificates(owner, name, frontend) if balancer.engine == "nginx" else {}
     found: dict[str, Any] = {
@@ -60,7 +60,7 @@ def tls_vars(owner: str, balancer: LoadBalancer, name: str, frontend: Frontend) 
 
 
 def is_asked_by_acme(balancer: LoadBalancer, frontend: Frontend) -> bool:
-    """Return whether a frontend answers challenges for a certificate of this load balancer."""
+    """Return whether a frontend answers ACME challenges for a certificate of this load balancer."""
     secure = [front for front in balancer.frontends.values() if uses_acme(front)]
     return any(answers_acme(frontend, front) for front in secure)
 

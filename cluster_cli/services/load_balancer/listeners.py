@@ -10,8 +10,8 @@ from cluster_cli.topology.model import Topology
 from cluster_cli.topology.problems import FieldPath
 from cluster_cli.topology.sources import balancers_using, clients, nodes, probe_sources, statistics_readers
 
-AGREE_PORT = 10025  # for stick tables, with which haproxy instances agree on the server of a backend
-PEERS_PORT = 10024  # for stick tables, which a process of haproxy gives to its successor
+AGREE_PORT = 10025  # for the stick tables with which haproxy nodes agree on the server of a backend
+PEERS_PORT = 10024  # for the stick tables that a haproxy process hands to the new process at a reload
 
 
 def listeners(topology: Topology) -> Iterator[Listener]:
@@ -25,7 +25,8 @@ def balancer_listeners(topology: Topology, name: str, balancer: LoadBalancer, no
     """Yield the ports of a load balancer's frontends, for clients, and of its statistics, for operators."""
     path: FieldPath = ("load_balancers", name)
     here = traffic_addresses(topology, "management").get(node)
-    # Nodes with virtual IPs ask each other whether they have a server, also if they may not read the statistics.
+    # Nodes with virtual IPs ask each other on the statistics port whether they have a working server. So they need
+    # access even if `stats.allow` does not list them.
     asking = nodes(topology, balancer.nodes, "management") if balancer.virtual_ips else ()
     readers = tuple(dict.fromkeys((*statistics_readers(topology, balancer), *asking)))
     for address, sources in ((here, readers), (LOOPBACK, ())):

@@ -22,21 +22,23 @@ def balancers(topology: Topology) -> Iterator[Members]:
     for name, balancer in topology.load_balancers.items():
         vips = tuple(str(vip.address) for vip in balancer.virtual_ips)
         alone = len(balancer.nodes) == 1 or vips
-        what = f"clients of load balancer {name} on {{}} must use another one: it has no virtual IP"
+        what = (
+            f"clients of load balancer {name} on {{}} must use another node: the load balancer has no virtual IP"
+        )
         yield Members(
             "load balancer",
             name,
             balancer.nodes,
             addresses=vips,
             noticed={} if alone else {node: what.format(node) for node in balancer.nodes},
-            leaves_first=bool(vips),  # it would keep them when the other nodes already use them
+            leaves_first=bool(vips),  # otherwise the node would keep virtual IPs that other nodes already use
         )
 
 
 def servers(topology: Topology, name: str, balancer: LoadBalancer) -> Iterator[Members]:
-    """Yield the places of the servers of each backend: nodes, and addresses outside of the cluster.
+    """Yield the servers of each backend as a group of nodes, and of addresses outside the cluster.
 
-    If one server takes all connections, its service declares how many must work.
+    For a backend with `one_at_a_time`, the service behind it declares how many servers must work.
     """
     for key, backend in balancer.backends.items():
         yield Members(
@@ -51,7 +53,7 @@ def servers(topology: Topology, name: str, balancer: LoadBalancer) -> Iterator[M
 
 
 def serves(topology: Topology, balancer: str, key: str, document: Document, where: str) -> bool:
-    """Return whether a server at a place gets requests and is up."""
+    """Return whether a server on the node or at the address `where` gets requests and is up."""
     rows = document["load_balancers"][balancer]["backends"][key]["servers"]
     servers = all_servers(topology.load_balancers[balancer].backends[key])
     return any(

@@ -30,7 +30,10 @@ def frontends_have_backends(topology: Topology) -> Iterator[Problem]:
 
 
 def backends_are_used(topology: Topology) -> Iterator[Problem]:
-    """Report backends that no frontend uses, unless a frontend without a valid backend may mean them."""
+    """Report backends that no frontend uses.
+
+    Nothing is reported if a frontend has a missing or unknown backend, because it may be meant to use one of them.
+    """
     for name, balancer in topology.load_balancers.items():
         used = {each for frontend in balancer.frontends.values() for each in backend_names(frontend)}
         own_lines = "\n".join(
@@ -44,13 +47,13 @@ def backends_are_used(topology: Topology) -> Iterator[Problem]:
 
 
 def backend_names(frontend: Frontend) -> list[str | None]:
-    """Return the backends of a frontend; None if it needs one and has none."""
+    """Return the backends of a frontend and its routes. An entry is None if a required backend is missing."""
     default = [] if frontend.redirect else [frontend.backend]
     return [*default, *(route.backend for route in frontend.routes)]
 
 
 def routes_are_distinct(topology: Topology) -> Iterator[Problem]:
-    """Report routes for everything, and those for the same host and path as another one."""
+    """Report routes without hosts and paths, and routes with the same host and path as another route."""
     for path, _, frontend in frontends(topology):
         seen: dict[tuple[str, str], int] = {}
         for i, route in enumerate(frontend.routes):

@@ -1,7 +1,8 @@
 """Find the backend and the certificate for each host name of a frontend.
 
-The most specific host applies: an exact name, then the longest wildcard, then all others. Among its paths, the
-longest applies. nginx chooses one `server` block by the name, so each block must have all paths for its names.
+The most specific host applies: an exact name, then the longest wildcard, then the routes without a host. Among the
+paths of that host, the longest applies. nginx chooses one `server` block by the host name, so each block must have
+all paths for its names.
 """
 
 from collections.abc import Iterable, Mapping
@@ -9,14 +10,15 @@ from typing import Any
 
 from cluster_cli.topology.frontends import Frontend
 
-ALL = ""  # the host of routes without one
+ALL = ""  # stands for the host of a route without `hosts`
 Paths = tuple[tuple[str, str], ...]  # (path, backend), the longest path first
 
 
 def hosts(frontend: Frontend, certificates: Mapping[str, str]) -> list[dict[str, Any]]:
-    """Return the names with their paths and certificate, the most specific names first.
+    """Return the host names with their paths and certificate, the most specific names first.
 
-    certificates: by name, if the engine needs them. Names with the same paths and certificate are together.
+    Names with the same paths and certificate share one entry. `certificates` has the certificate of each name; it
+    is empty if the engine chooses certificates by itself.
     """
     known = routes(frontend)
     found: dict[tuple[int, Paths, str], list[str]] = {}
@@ -55,7 +57,7 @@ def covering(name: str, known: Iterable[str]) -> list[str]:
 
 
 def paths(name: str, known: Mapping[str, Mapping[str, str]]) -> Paths:
-    """Return the paths for a host, also those of less specific hosts, unless a path of this host covers them."""
+    """Return the paths for a host. Paths of less specific hosts are included, unless its own paths cover them."""
     found: dict[str, str] = {}
     for host in covering(name, known):
         new = {path: to for path, to in known[host].items() if not any(is_below(path, each) for each in found)}

@@ -24,25 +24,29 @@ def virtual_ips_have_a_holder(topology: Topology) -> Iterator[Problem]:
         known = [node for node in balancer.nodes if node in topology.nodes]
         if balancer.virtual_ips and known and all(topology.nodes[node].drained for node in known):
             what = "every node of this load balancer is drained, so none should hold its virtual IPs"
-            hint = "let one of them return: cluster node undrain NODE"
+            hint = "undrain one of them: cluster node undrain NODE"
             yield Problem(("load_balancers", name, "nodes"), what, hint)
 
 
-def holders_can_return(topology: Topology) -> Iterator[Problem]:
+def preferred_nodes_need_preempt(topology: Topology) -> Iterator[Problem]:
     """Report several preferred nodes without preemption: one node would keep all addresses after a failover."""
     for name, balancer in topology.load_balancers.items():
         preferred = {vip.prefer for vip in balancer.virtual_ips if vip.prefer}
         if not balancer.vrrp.preempt and len(preferred) > 1:
-            what = "crossed virtual IPs need preempt: after a failover one node would keep them all"
+            what = (
+                "virtual IPs that prefer different nodes need preempt: after a failover one node would keep "
+                "them all"
+            )
             hint = "set `preempt: true`, or remove the different `prefer`s"
             yield Problem(("load_balancers", name, "vrrp", "preempt"), what, hint)
 
 
 def load_balancers_have_frontends(topology: Topology) -> Iterator[Problem]:
-    """Report load balancers without frontends. Their own lines can also have some."""
+    """Report load balancers without frontends, unless they have `config`, whose lines can define frontends."""
     for name, balancer in topology.load_balancers.items():
         if not balancer.frontends and not balancer.config:
-            # It names the sections, so that it is not reported because one of them is not valid.
+            # The message names the sections on purpose. If one of these sections is invalid, that suppresses this
+            # problem (see `Salvage.trusts`).
             what = "has no frontends, and no databases, caches or shares use it"
             yield Problem(("load_balancers", name), what, "add `frontends: {web: {bind: 80, backend: web}}`")
 
@@ -113,7 +117,7 @@ def one_load_balancer_per_node(topology: Topology) -> Iterator[Problem]:
 
 
 def addresses_have_a_frontend(topology: Topology) -> Iterator[Problem]:
-    """Report virtual IPs on which no frontend listens. Own lines of the load balancer can also have frontends."""
+    """Report virtual IPs on which no frontend listens, unless lines in `config` could define such a frontend."""
     for path, lb_name, vip in virtual_ips(topology):
         balancer = topology.load_balancers[lb_name]
         fronts = () if balancer.config else balancer.frontends.values()
@@ -125,7 +129,7 @@ def addresses_have_a_frontend(topology: Topology) -> Iterator[Problem]:
 RULES = (
     virtual_ips_have_two_nodes,
     virtual_ips_have_a_holder,
-    holders_can_return,
+    preferred_nodes_need_preempt,
     load_balancers_have_frontends,
     frontends_bind_virtual_ips,
     one_at_a_time_is_for_connections,

@@ -70,11 +70,15 @@ def probed_servers(outcome: Outcome) -> dict[str, dict[str, bool]]:
 def marked_down(outcome: Outcome) -> set[tuple[str, str]]:
     """Return the servers of nginx that get no requests, as (backend, server)."""
     rows = (line.partition(" ") for line in outcome.stdout.splitlines())
-    return {(upstream.partition("_")[2], server) for upstream, _, server in rows}  # without the mode
+    # An upstream is named MODE_BACKEND.
+    return {(upstream.partition("_")[2], server) for upstream, _, server in rows}
 
 
 def backends(balancer: LoadBalancer, found: Mapping[str, Mapping[str, Outcome]]) -> dict[str, Any]:
-    """Return the state of each server: up if all reachable load balancers agree, with the view of each one."""
+    """Return the state of each server, and what each load balancer node reports about it.
+
+    A server is up if all reachable load balancer nodes report it as up.
+    """
     seen: dict[str, dict[str, dict[str, bool]]] = {}
     drained: set[tuple[str, str]] = set()
     for name in balancer.nodes:
@@ -126,9 +130,9 @@ def described(answers: Answers) -> dict[str, Any]:
 
 
 def problems(topology: Topology, document: Mapping[str, Any]) -> Iterator[str | StatusProblem]:
-    """Yield each server that is down, or drained against the topology.
+    """Yield each server that is down, or that is drained although the topology does not say so.
 
-    If a backend uses one at a time, one must be up.
+    For a backend with `one_at_a_time`, servers that are down are a problem only if no server is up.
     """
     for name, balancer in document["load_balancers"].items():
         for key, backend in balancer["backends"].items():

@@ -8,7 +8,7 @@ from cluster_cli.topology.model import Topology
 from cluster_cli.topology.problems import FieldPath, Problem, did_you_mean
 from cluster_cli.topology.walks import frontends, server_certificates
 
-ACME_PORT = 80  # of HTTP-01 challenges (RFC 8555 section 8.3)
+ACME_PORT = 80  # port of HTTP-01 challenges (RFC 8555 section 8.3)
 
 
 def frontends_answer(topology: Topology) -> Iterator[Problem]:
@@ -71,7 +71,7 @@ def names_for_acme(path: FieldPath, certificate: ServerCertificate) -> Iterator[
         yield Problem(path, "ACME needs the names to certify", "add `names: [www.example.com]`")
     for i, name in enumerate(certificate.names):
         if name.startswith("*."):
-            what = f"ACME certifies {name} only by DNS, and the cluster proves names by HTTP"
+            what = f"ACME certifies {name} only with a DNS challenge, and the cluster answers only HTTP challenges"
             yield Problem((*path, "names", i), what, "list the names, or use your own certificate")
         elif is_address(name) or "." not in name:
             what = f"{name} is not a public name, so ACME does not certify it"
@@ -79,7 +79,7 @@ def names_for_acme(path: FieldPath, certificate: ServerCertificate) -> Iterator[
 
 
 def answers_acme(front: Frontend, secure: Frontend) -> bool:
-    """Return whether a frontend has plain HTTP on port 80, on the address of the one with TLS."""
+    """Return whether `front` serves plain HTTP on port 80, on the address of the TLS frontend `secure`."""
     plain = front.bind == ACME_PORT and front.mode == "http" and front.tls is None
     return plain and front.address in (None, secure.address)
 
@@ -93,7 +93,7 @@ def names_are_unique(topology: Topology) -> Iterator[Problem]:
 
 
 def additional_certificates_have_names(topology: Topology) -> Iterator[Problem]:
-    """Report additional certificates without names, by which clients would get them."""
+    """Report additional certificates without `names`. Clients get such a certificate only by its names."""
     for path, number, _, certificate in server_certificates(topology):
         engine = topology.load_balancers[str(path[1])].engine
         if number and not certificate.names and (engine == "nginx" or not certificate.certificate):

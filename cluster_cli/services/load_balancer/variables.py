@@ -65,7 +65,7 @@ def passwords_vars(topology: Topology, balancer: str) -> dict[str, Any]:
 
 
 def everywhere(topology: Topology) -> tuple[str, ...]:
-    """Return the notation of both engines for all addresses of a node."""
+    """Return the addresses that mean "all addresses of the node" to both haproxy and nginx."""
     return ("*", "::") if topology.network.ipv6_subnet else ("*",)
 
 

@@ -9,7 +9,8 @@ from cluster_cli.topology.problems import Problem
 from cluster_cli.topology.walks import endpoints
 
 MIN_MEBIBYTES = 64  # MiB
-ONE_KIND_ONLY = {"index": "elasticsearch", "api_key": "elasticsearch", "tenant": "loki"}  # fields of one kind
+# Fields that only one kind of endpoint supports, with that kind.
+ONE_KIND_ONLY = {"index": "elasticsearch", "api_key": "elasticsearch", "tenant": "loki"}
 LOGIN_FIELDS = ("password", "api_key", "token")
 
 
@@ -22,7 +23,7 @@ def an_endpoint_is_of_one_kind(topology: Topology) -> Iterator[Problem]:
             continue
         for field, kind in ONE_KIND_ONLY.items():
             if getattr(endpoint, field) and endpoint.kind != kind:
-                yield Problem((*path, field), f"{endpoint.kind} does not use it", f"remove `{field}`")
+                yield Problem((*path, field), f"{endpoint.kind} does not use this field", f"remove `{field}`")
 
 
 def urls_are_plain(topology: Topology) -> Iterator[Problem]:

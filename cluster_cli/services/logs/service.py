@@ -38,7 +38,7 @@ def listeners(topology: Topology) -> Iterator[Listener]:
 
 
 def members(topology: Topology) -> Iterator[Members]:
-    """Yield the receivers. Senders wait for them, and each receiver has all logs."""
+    """Yield the receivers as a group. Each has all logs, and senders queue their logs while a receiver is down."""
     if topology.logs:
         nodes = topology.logs.nodes
         lost = {nodes[0]: "the collected logs of all nodes"} if len(nodes) == 1 else {}

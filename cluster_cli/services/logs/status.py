@@ -15,9 +15,9 @@ QUESTION = "cat /run/cluster-log-shipper/status.json"
 
 
 def described(hosts: Iterable[Host], outcomes: Mapping[str, Outcome], now: float) -> dict[str, Any]:
-    """Return each endpoint by name, with the state of each receiver; None for one that does not answer.
+    """Return each endpoint by name, with its state on each receiver; None for a receiver that does not answer.
 
-    now: seconds since 1970.
+    `now` is the current time in seconds since 1970.
     """
     rows: dict[str, Any] = {}
     for host in hosts:

@@ -1,8 +1,8 @@
 """All alerting and recording rules of a cluster for Prometheus.
 
-In a summary, `<name>` is a label of the result, `<value>` its value, and `<duration>` its value in seconds. Each
-alert has a section in docs/how-to/alerts.md, and a case for `promtool test rules` in
-tests/e2e/support/alert_cases.py.
+In the summary of an alert, `<name>` stands for the label `name` of the result, `<value>` for the value of the
+result, and `<duration>` for that value as a duration in seconds. Each alert has a section in
+docs/how-to/alerts.md, and a case for `promtool test rules` in tests/e2e/support/alert_cases.py.
 """
 
 from collections.abc import Iterable, Iterator
@@ -18,18 +18,22 @@ from cluster_cli.topology.fields import SECOND
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.monitoring import Monitoring
 
-INTERVALS_UNTIL_OLD = 4  # intervals without new metrics of a node's services, after which they are outdated
+# Number of scrape intervals without new metrics of a node's services, after which these metrics count as outdated.
+INTERVALS_UNTIL_OLD = 4
 DAY = 86400
-GRAFANA = "grafana-server"  # no other service depends on it
+GRAFANA = "grafana-server"  # this unit has its own, less severe alert, because no other service depends on it
 PROBE_JOB = "frontends"  # the job with the probes of frontends
-BY = "max by (balancer, frontend, address, proxy)"  # one result for all monitoring nodes
-QUARTER, TWELFTH = 0.25, 0.08  # of a certificate's lifetime; it is renewed in the last third
+BY = "max by (balancer, frontend, address, proxy)"  # combines the probes of all monitoring nodes into one result
+# Remaining shares of a certificate's lifetime at which the warning and the critical alert fire. A certificate is
+# normally renewed when a third is left.
+QUARTER, TWELFTH = 0.25, 0.08
 
 
 def groups(cluster: Cluster, monitoring_node: str = "") -> list[dict[str, Any]]:
     """Return the groups of rules; none if monitoring is not configured.
 
-    monitoring_node: the node that evaluates them; empty if it does not matter.
+    `monitoring_node` is the node that evaluates the rules. It can be empty if the caller does not need rules for a
+    certain node.
     """
     topology, monitoring = cluster.topology, cluster.topology.monitoring
     if monitoring is None:

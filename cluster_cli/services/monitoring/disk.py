@@ -2,9 +2,10 @@
 
 
 def used_share(labels: str = "") -> str:
-    """Return PromQL for the used share, from 0 to 1, as in df(1): blocks reserved for root are not available.
+    """Return PromQL for the used share of file systems, from 0 to 1.
 
-    labels: a selector such as `{mountpoint="/"}`.
+    As in df(1), blocks that are reserved for root do not count as available. `labels` is a selector, for example
+    `{mountpoint="/"}`.
     """
     size, free, avail = (f"node_filesystem_{what}_bytes{labels}" for what in ("size", "free", "avail"))
     return f"({size} - {free}) / ({size} - {free} + {avail})"

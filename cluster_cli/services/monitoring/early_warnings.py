@@ -1,7 +1,8 @@
 """Alerts about trends: resources that will run out, and traffic that differs from previous days.
 
-A trend alone does not fire. Less than half must be left, and at least a tenth less than the minimum of the day
-before. This ignores regular changes, such as log rotation, and resources without a history.
+A falling trend alone does not fire an alert. Less than half of the resource must be left, and what is left must be
+at least a tenth below the minimum of the day before. These conditions ignore regular changes, such as log
+rotation, and resources without a history.
 """
 
 from collections.abc import Iterator
@@ -15,20 +16,22 @@ from cluster_cli.topology.model import Topology
 from cluster_cli.topology.monitoring import Monitoring
 
 DAY, HOUR, HALF_HOUR, MINUTE = 86400, 3600, 1800, 60
-PAST = 4  # the trend is that of the last quarter of the forecast time
-QUICK = 6  # connections and sessions change faster than disk usage
+PAST = 4  # the trend is measured over the forecast time divided by this
+QUICK = 6  # divides the forecast time for connections and sessions, which change faster than disk usage
+# The two conditions in the module's docstring: percent of the resource that is left, and share of the earlier
+# minimum.
 HALF, NEW_LOW = 50, 0.9
 WEEK, ENOUGH = 7, 6  # previous days to compare, and how many of them must have data
-UNUSUAL = 4  # standard deviations
+UNUSUAL = 4  # distance from the mean, in standard deviations, from which a value is unusual
 LEAST_SPREAD = 0.1  # minimum deviation relative to the mean, for days that are nearly equal
 TWICE = 2
-LEAST_REQUESTS = 1  # per second; lower rates are random
+LEAST_REQUESTS = 1  # requests per second; lower rates vary too much to be compared
 BY = "by (balancer, proxy)"
 TENTH = 10  # values below a tenth of the limit are ignored
 
 
 def runs_out(left: str, total: str, seconds: int, *, step: int = 0) -> str:
-    """Return PromQL for resources that will run out in `seconds`, by the trend of the last quarter of it."""
+    """Return PromQL for resources that run out within `seconds`, by their trend over a quarter of that time."""
     past, before = seconds // PAST, max(seconds, DAY)
     span = f"[{past}s:{step}s]" if step else f"[{past}s]"
     lowest = f"min_over_time({left}[{before}s:{10 * MINUTE}s] offset {past}s)"
@@ -94,7 +97,8 @@ def running_out(topology: Topology, monitoring: Monitoring) -> Iterator[Alert]:
 
 def drifting(name: str, database: Database, seconds: int) -> str:
     """Return PromQL for replicas whose lag is within the limit, but grows steadily and will exceed it."""
-    others = f',instance!~"{"|".join(database.delayed)}"' if database.delayed else ""  # their lag goes up and down
+    # Delayed nodes are left out, because their lag goes up and down.
+    others = f',instance!~"{"|".join(database.delayed)}"' if database.delayed else ""
     lag, past = f'cluster_database_lag_seconds{{database="{name}"{others}}}', seconds // PAST
     most = max(1, database.max_lag // SECOND)
     return (
@@ -114,7 +118,9 @@ def unusual_traffic(topology: Topology, monitoring: Monitoring) -> Iterator[Aler
     )
     requests = f"rate(haproxy_backend_http_requests_total[{rate}])"
     latency = f"avg_over_time(haproxy_backend_response_time_average_seconds[{rate}])"
-    if share_names(topology):  # otherwise, the stored history remains comparable without the label
+    # The label `balancer` is added only if backends of different load balancers have the same name. Otherwise the
+    # series stay as they are, so that they can be compared with their stored history.
+    if share_names(topology):
         requests, latency = of_balancer(topology, requests), of_balancer(topology, latency)
     backend = backend_words(topology)
     yield Record("proxy:requests:rate", f"sum {BY} ({requests})")
@@ -145,7 +151,7 @@ def unusual_traffic(topology: Topology, monitoring: Monitoring) -> Iterator[Aler
 def comparison(figure: str) -> Iterator[Record]:
     """Yield the recording rules that compare a value with the same hour of previous days.
 
-    The z-score is the distance to their mean in standard deviations (of the population).
+    The z-score is the distance of the value from the mean of those days, in population standard deviations.
     """
     hour, earlier, usual, spread = (f"{figure}:{what}" for what in ("hour", "earlier", "usual", "spread"))
     days = (

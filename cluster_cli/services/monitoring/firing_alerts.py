@@ -35,7 +35,7 @@ def firing_alerts(answers: Mapping[str, Outcome]) -> list[Row]:
 
 
 def alert_row(alert: Mapping[str, Any]) -> Row:
-    """Return an alert for documents."""
+    """Return an alert of Alertmanager in the form that the status document has."""
     labels, annotations = dict(alert["labels"]), alert.get("annotations", {})
     return {
         "name": labels.pop("alertname", ""),
@@ -50,7 +50,7 @@ def alert_row(alert: Mapping[str, Any]) -> Row:
 
 
 def state(status: Mapping[str, Any]) -> str:
-    """Return "firing", "silenced" by a person, or "inhibited" by another alert."""
+    """Return the state of an alert: "firing", "silenced" (by a person), or "inhibited" (by another alert)."""
     if status.get("inhibitedBy"):
         return "inhibited"
     return STATES.get(status["state"], "firing")

@@ -25,12 +25,12 @@ def serves(topology: Topology, node: str) -> bool:
 
 
 def grafana_vars(topology: Topology, access: Access, node: str) -> Vars:
-    """Return the variables of a node with Grafana; empty for others."""
+    """Return the variables of role grafana; empty if the node does not serve Grafana."""
     monitoring = topology.monitoring
     if monitoring is None or not serves(topology, node):
         return {}
     from cluster_cli.services.monitoring.dashboards import (
-        dashboards,  # it is slow to import, and most clusters have no Grafana
+        dashboards,  # imported late: it is slow, and most clusters have no Grafana
     )
 
     return {
@@ -56,7 +56,10 @@ def sources(topology: Topology, node: str) -> list[Vars]:
 
 
 def repository(topology: Topology, access: Access, node: str) -> Vars:
-    """Return the package repository of Grafana, by default only for this package; empty if there is none."""
+    """Return the package repository of Grafana; empty if there is none.
+
+    Unless the repository has a `pin`, it is used only for the Grafana package.
+    """
     name = grafana_repository(topology, node)
     if not name:
         return {}
@@ -65,7 +68,10 @@ def repository(topology: Topology, access: Access, node: str) -> Vars:
 
 
 def on_node(cluster: Cluster, node: str) -> Iterator[Role]:
-    """Yield the role for nodes with Grafana. It installs the package itself, to isolate a failure."""
+    """Yield the role for nodes with Grafana.
+
+    The role installs the package itself, so that a failed installation does not stop role base.
+    """
     if variables := grafana_vars(cluster.topology, cluster.access, node):
         yield Role("grafana", variables, units=("grafana-server",))
 
@@ -79,7 +85,7 @@ def listeners(topology: Topology) -> Iterator[Listener]:
 
 
 def needed_with_grafana(name: str) -> Callable[[Topology], list[str]]:
-    """Return a function for `Secret.needed`: topologies with Grafana need the secret with this name."""
+    """Return a function for `SecretDeclaration.needed`: topologies with Grafana need the secret with this name."""
     return lambda topology: [name] if topology.monitoring and topology.monitoring.grafana else []
 
 

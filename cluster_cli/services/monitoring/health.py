@@ -40,7 +40,14 @@ DATABASE_ALERTS = ("DatabaseNoWriter", "DatabaseTwoWriters")
 
 @dataclass(frozen=True)
 class Problem:
-    """A kind of problem. expr: PromQL; each result is a problem. summary: a sentence with labels, as in alerts."""
+    """A kind of problem.
+
+    Attributes:
+        name: The value of the label `problem`.
+        expr: A PromQL expression. Each series of its result is one problem.
+        summary: A sentence about the problem, with the same placeholders for labels as in alerts.
+        labels: Additional labels of the recorded series.
+    """
 
     name: str
     expr: str
@@ -118,7 +125,7 @@ def nodes() -> Iterator[Problem]:
 
 
 def backends(name: str, balancer: LoadBalancer) -> Iterator[Problem]:
-    """Yield the problems of a load balancer's servers. If a backend uses one at a time, one must be up."""
+    """Yield the problems of a load balancer's servers. A backend with `one_at_a_time` needs only one to be up."""
     shared = [key for key, each in balancer.backends.items() if not each.one_at_a_time]
     alone = [key for key, each in balancer.backends.items() if each.one_at_a_time]
     if shared:
@@ -144,7 +151,7 @@ def refused_servers(topology: Topology) -> Iterator[str]:
 def servers(balancer: LoadBalancer, backend: str) -> str:
     """Return PromQL for the servers of a backend: 1 for up, 0.5 for in reserve, 0 for down.
 
-    If a backend uses one server at a time, the others are in reserve, unless they or their nodes are stopped.
+    In a backend with `one_at_a_time`, the unused servers are in reserve, unless they or their nodes are stopped.
     """
     state = up(balancer, [backend])
     if not balancer.backends[backend].one_at_a_time:
@@ -157,7 +164,10 @@ def servers(balancer: LoadBalancer, backend: str) -> str:
 
 
 def up(balancer: LoadBalancer, backends: Sequence[str]) -> str:
-    """Return PromQL for 1 if all load balancers consider a server up, otherwise 0. States: see base/haproxy.py."""
+    """Return PromQL that is 1 if all load balancer nodes consider a server up, and otherwise 0.
+
+    base/haproxy.py describes the states of haproxy's servers.
+    """
     selector = f'instance=~"{"|".join(balancer.nodes)}",proxy=~"{"|".join(backends)}"'
     if balancer.engine == "nginx":
         return f"min by (proxy, server) (cluster_backend_server_up{{{selector}}})"
@@ -166,7 +176,10 @@ def up(balancer: LoadBalancer, backends: Sequence[str]) -> str:
 
 
 def databases(name: str, database: Database) -> Iterator[Problem]:
-    """Yield the problems of a database: nodes that are not in it, except for lagging ones, and missing copies."""
+    """Yield the problems of a database: inactive nodes, and too few replicas or voters.
+
+    A node that only lags behind is not a problem here.
+    """
     of = f'{{database="{name}"}}'
     part = {"replication": "replication_running", "group_replication": "quorum"}.get(database.mode)
     takes = f" unless on (instance) cluster_database_{part}{of} == 1" if part else ""

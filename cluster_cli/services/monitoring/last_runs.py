@@ -11,7 +11,7 @@ QUESTION = f"cat {RUNS}"
 
 
 def recent_runs(answers: Mapping[str, Outcome]) -> list[Row]:
-    """Return the last runs that monitoring nodes report, the newest first. answers: to QUESTION, by node."""
-    none: list[Row] = []  # before the first run
+    """Return the last runs that monitoring nodes report, newest first. `answers` has each node's answer."""
+    none: list[Row] = []  # the answer of a node that has stored no run yet
     by_name = {row["run"]: row for answer in answers.values() for row in answer.json(none)}
     return [by_name[name] for name in sorted(by_name, reverse=True)[:RECENT_RUNS]]

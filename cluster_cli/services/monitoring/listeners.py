@@ -12,7 +12,7 @@ from cluster_cli.topology.sources import nodes, operators
 def listeners(topology: Topology) -> Iterator[Listener]:
     """Yield the ports of monitoring nodes, for the other monitoring nodes and for operators.
 
-    The kernel cuts the names of processes after fifteen characters.
+    Some process names look cut off, because the kernel keeps only their first fifteen characters.
     """
     monitoring_nodes = topology.monitoring.nodes if topology.monitoring else ()
     grafana_nodes = topology.monitoring.grafana_nodes if topology.monitoring else ()

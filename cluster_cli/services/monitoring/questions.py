@@ -23,7 +23,7 @@ except OSError as error:
 def program_question(host: Host, program: str, paths: Sequence[str], seconds: int = 5) -> str:
     """Return the command that prints the answers of a program on a monitoring node, one line for each path.
 
-    seconds: timeout of each answer.
+    `seconds` is the timeout of each request.
     """
     names = ("address", "port", "certificate", "authority")
     words = [program.capitalize(), str(seconds), *(str(host.vars[f"{program}_{name}"]) for name in names), *paths]

@@ -56,12 +56,12 @@ def patience_covers_two_measurements(topology: Topology) -> Iterator[Problem]:
     """Report a `patience` that is so short that a single lost packet can cause an alert."""
     monitoring = topology.monitoring
     if monitoring and monitoring.patience < 2 * monitoring.interval:
-        what = "a single failed measurement would be an alert"
+        what = "a single failed measurement would cause an alert"
         yield Problem(("monitoring", "patience"), what, "set it to at least twice the interval")
 
 
 def grafana_repository_exists(topology: Topology) -> Iterator[Problem]:
-    """Report an unknown repository for Grafana, and nodes of that repository."""
+    """Report an unknown repository for Grafana, and a repository for Grafana that sets `nodes`."""
     grafana, repositories = topology.monitoring and topology.monitoring.grafana, topology.system.repositories
     if not grafana or not grafana.repository:
         return

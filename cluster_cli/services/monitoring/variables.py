@@ -183,7 +183,7 @@ def receiver_for_role(name: str, receiver: Receiver) -> Vars:
 
 
 def node_exporter_vars(topology: Topology, node: str, roles: Sequence[Role]) -> Vars:
-    """Return the variables of a node's exporter; empty without monitoring. roles: its other roles."""
+    """Return the variables of role node_exporter; empty without monitoring. `roles` are the node's other roles."""
     if topology.monitoring is None:
         return {}
     variables = {name: value for role in roles for name, value in role.variables.items()}

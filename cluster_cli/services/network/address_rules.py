@@ -30,7 +30,15 @@ def subnet_fits(topology: Topology) -> Iterator[Problem]:
 def subnet_problems(
     topology: Topology, at: FieldPath, subnet: IPv4Network, wanted: int, placed: int
 ) -> Iterator[Problem]:
-    """Report a subnet that is not valid for hosts, or too small. wanted: nodes; placed: nodes with an address."""
+    """Report a subnet that is not valid for hosts, or too small.
+
+    Args:
+        topology: The topology to check.
+        at: The path of the subnet in the topology.
+        subnet: The subnet.
+        wanted: The number of nodes that need an address in it.
+        placed: The number of nodes that got an address in it.
+    """
     widest, narrowest = (16, 27) if topology.is_lab else (8, 30)
     if not widest <= subnet.prefixlen <= narrowest:
         what = f"{subnet} has the wrong size for a {'lab' if topology.is_lab else 'cluster'}"

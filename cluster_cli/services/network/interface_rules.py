@@ -90,7 +90,7 @@ def bonds_have_their_own_members(topology: Topology) -> Iterator[Problem]:
 
 
 def interfaces_have_their_network(topology: Topology) -> Iterator[Problem]:
-    """Report networks without an address of the node, or on two interfaces."""
+    """Report interfaces on a network in which the node has no address, and networks on two interfaces."""
     seen: dict[tuple[str, str], str] = {}
     for path, node_name, name, _, interface in every_interface(topology):
         if interface.network is None:
@@ -101,7 +101,7 @@ def interfaces_have_their_network(topology: Topology) -> Iterator[Problem]:
             yield Problem((*path, "network"), what, "remove one of them, or join both in a bond")
         elif own_address(topology, node_name, interface.network) is None:
             what = f"{node_name} has no address in the {interface.network} network"
-            hint = "give it one there, or write `addresses: [192.0.2.5/24]` here"
+            hint = "give the node an address in that network, or write `addresses: [192.0.2.5/24]` here"
             yield Problem((*path, "network"), what, hint)
 
 

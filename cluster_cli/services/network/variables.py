@@ -8,7 +8,7 @@ from cluster_cli.topology.fields import SECOND
 from cluster_cli.topology.model import Node, Topology
 from cluster_cli.topology.networks import NodeInterface, Route
 
-ROLLBACKS = 2  # times the rollback time of the firewall, because bonds and DHCP take longer
+ROLLBACKS = 2  # multiplies the firewall's rollback time, because bonds and DHCP take longer to come up
 ORDER = ("physical", "bond", "vlan")
 
 
@@ -30,7 +30,7 @@ def network_vars(topology: Topology, name: str) -> dict[str, Any]:
 def interface_vars(
     topology: Topology, node_name: str, name: str, interface: NodeInterface, members: dict[str, str]
 ) -> dict[str, Any]:
-    """Return an interface for the role. members: the bond of each physical interface."""
+    """Return an interface for the role. `members` maps each physical interface to its bond."""
     node = topology.nodes[node_name]
     return {
         "name": name,
@@ -53,7 +53,7 @@ def interface_vars(
 
 
 def route_interface(topology: Topology, node_name: str, node: Node, route: Route) -> str:
-    """Return the interface of a route: the one with the router in its network, otherwise the first with DHCP."""
+    """Return the interface of a route: the one in the router's network, or else the first one with DHCP."""
     networks: list[tuple[str, IPv4Network]] = [
         (name, address.network)
         for name, interface in node.interfaces.items()

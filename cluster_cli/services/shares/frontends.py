@@ -7,7 +7,7 @@ from cluster_cli.topology.backends import Backend
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.shares import NFS_PORT, Share
 
-NAME = "nfs"  # of the frontend and the backend
+NAME = "nfs"  # name of the frontend and of the backend
 ZERO = "00000000"
 # A call of the empty procedure of NFS version 4, and its answer (RFC 5531 section 9), as hexadecimal numbers.
 CALL = "80000028" + "00000001" + ZERO + "00000002" + "000186a3" + "00000004" + 5 * ZERO
@@ -23,7 +23,10 @@ IDLE = "8h"
 
 
 def frontends(topology: Topology) -> Iterator[ServiceFrontend]:
-    """Yield a frontend for each load balancer of shares. They have the same nodes and networks."""
+    """Yield one NFS frontend for each load balancer that serves shares.
+
+    All shares of one load balancer have the same nodes and client networks, so the first share stands for all.
+    """
     found = {share.nfs.through: name for name, share in reversed(topology.shares.items()) if share.nfs}
     for balancer, name in found.items():
         share = topology.shares[name]

@@ -14,7 +14,8 @@ from cluster_cli.topology.sources import nodes
 def listeners(topology: Topology) -> Iterator[Listener]:
     """Yield the ports of GlusterFS, for the nodes that use shares.
 
-    A copy listens on any free port of a range. So these ports name no process, since most are not in use.
+    Each copy (brick) listens on any free port of a range. The listeners for that range name no process, because
+    most of its ports are not in use.
     """
     path: FieldPath = ("shares",)
     for node in servers(topology):

@@ -9,9 +9,10 @@ from cluster_cli.topology.model import Topology
 from cluster_cli.topology.problems import FieldPath, Problem
 from cluster_cli.topology.shares import FOLDER, MAX_SHARES, Share
 
-COPIES = 3  # with the arbiter
+COPIES = 3  # number of copies of a share, including the arbiter
 SYSTEM = ("bin", "boot", "dev", "etc", "lib", "lib32", "lib64", "proc", "root", "run", "sbin", "sys", "tmp", "usr")
-# Directories in which programs keep their own. Directories below them can be mount points.
+# Directories in which other programs keep their files. They cannot be mount points, but directories below them
+# can.
 CROWDED = {PurePosixPath(path) for path in ("/home", "/media", "/mnt", "/opt", "/srv", "/var")} | {
     PurePosixPath("/var", name) for name in ("backups", "cache", "lib", "log", "mail", "opt", "spool", "tmp")
 }
@@ -28,7 +29,7 @@ def copies_form_a_majority(topology: Topology) -> Iterator[Problem]:
             what = "two copies have no majority if one of them fails"
             yield Problem(("shares", name, "nodes"), what, "add a third node, or set `arbiter`")
         elif number < COPIES - 1:
-            what = "the files would be lost with one node"
+            what = "the files would be lost if their only node failed"
             yield Problem(("shares", name, "nodes"), what, "use three nodes, or two and an `arbiter`")
         elif number > COPIES:
             what = f"{number} copies are not supported"
@@ -81,7 +82,7 @@ def shares_have_clients(topology: Topology) -> Iterator[Problem]:
     """Report shares that nobody can use."""
     for name, share in topology.shares.items():
         if not share.mount and not share.nfs:
-            yield Problem(("shares", name), "nobody can use it", "add `mount`, `nfs` or both")
+            yield Problem(("shares", name), "no client can use this share", "add `mount`, `nfs` or both")
 
 
 def load_balancers_lead_to_one_server(topology: Topology) -> Iterator[Problem]:
@@ -97,8 +98,8 @@ def load_balancers_lead_to_one_server(topology: Topology) -> Iterator[Problem]:
             what = f"{through} has {len(balancer.virtual_ips) or 'no'} virtual IPs, and NFS needs one"
             yield Problem(at, what, "use another load balancer")
         elif known.nfs and (set(known.nodes), known.nfs) != (set(share.nodes), share.nfs):
-            what = f"{through} also leads to {other}, which has other nodes or networks"
-            yield Problem(at, what, "use the same ones, or another load balancer")
+            what = f"{through} also serves share {other}, which has other nodes or networks"
+            yield Problem(at, what, "use the same nodes and networks, or another load balancer")
 
 
 RULES = (

@@ -41,7 +41,7 @@ def on_node(cluster: Cluster, node: str) -> Iterator[Role]:
 
 
 def certificates(topology: Topology, node: str) -> Iterator[Certificate]:
-    """Yield the certificate of nodes that use shares. Both sides of a connection show one."""
+    """Yield the certificate of nodes that use shares. Both sides of a connection present one."""
     if node in connected_nodes(topology):
         yield Certificate(CERTIFICATE, usage="both")
 

@@ -9,7 +9,8 @@ from cluster_cli.contract.status import Answers, Status, StatusProblem, reachabl
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.shares import Share
 
-COPIES, MOUNTS = "share copies", "share mounts"  # questions, and the programs that answer them
+# Names of the two questions; PROGRAMS has the role and program of each.
+COPIES, MOUNTS = "share copies", "share mounts"
 PROGRAMS = {COPIES: ("glusterfs", "glusterfs"), MOUNTS: ("share_mounts", "share-mounts")}
 
 
@@ -35,7 +36,10 @@ def described(
     copies: Mapping[str, Mapping[str, Any]],
     mounts: Mapping[str, Mapping[str, Any]],
 ) -> dict[str, Any]:
-    """Return the state of a share. copies, mounts: the answers by node, then by share."""
+    """Return the state of a share.
+
+    `copies` and `mounts` have the answers of the nodes, by node and then by share.
+    """
     share = topology.shares[name]
     found = {node: copies.get(node, {}).get(name) for node in share.members}
     up = {node: bool(row and row["up"]) for node, row in found.items()}
@@ -51,7 +55,7 @@ def described(
 
 
 def nfs_address(topology: Topology, name: str, share: Share) -> str | None:
-    """Return what clients outside the cluster mount, as ADDRESS:PATH; None without NFS."""
+    """Return what clients outside the cluster mount, in the format "ADDRESS:PATH"; None without NFS."""
     balancer = topology.load_balancers.get(share.nfs.through) if share.nfs else None
     return f"{balancer.virtual_ips[0].address}:/{name}" if balancer and balancer.virtual_ips else None
 

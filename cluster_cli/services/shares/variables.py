@@ -47,7 +47,7 @@ def seconds(topology: Topology) -> int:
 
 
 def glusterfs_vars(topology: Topology, node: str) -> dict[str, Any]:
-    """Return the variables of a node with copies; empty for others."""
+    """Return the variables of role glusterfs; empty if the node keeps no copy of a share."""
     if node not in servers(topology):
         return {}
     address_of = address_texts(topology, "cluster")
@@ -62,7 +62,7 @@ def glusterfs_vars(topology: Topology, node: str) -> dict[str, Any]:
 
 
 def volume(topology: Topology, address_of: Mapping[str, str], name: str, share: Share) -> dict[str, Any]:
-    """Return a share for role glusterfs. allowed: addresses, and common names of certificates, that can use it."""
+    """Return a share for role glusterfs, with the addresses and certificate names of the nodes that can use it."""
     allowed = tuple(dict.fromkeys((*share.members, *share.mounting_nodes)))
     return {
         "name": name,
@@ -79,7 +79,7 @@ def common_name(topology: Topology, node: str) -> str:
 
 
 def share_mounts_vars(topology: Topology, node: str) -> dict[str, Any]:
-    """Return the variables of a node that mounts shares; empty for others."""
+    """Return the variables of role share_mounts; empty if the node mounts no share."""
     found, address_of = mounts(topology, node), address_texts(topology, "cluster")
     if not found:
         return {}
@@ -92,7 +92,7 @@ def share_mounts_vars(topology: Topology, node: str) -> dict[str, Any]:
 
 
 def nfs_ganesha_vars(topology: Topology, node: str) -> dict[str, Any]:
-    """Return the variables of a node that serves shares with NFS; empty for others."""
+    """Return the variables of role nfs_ganesha; empty if the node serves no share with NFS."""
     served = [name for name, share in topology.shares.items() if share.nfs and node in share.nodes]
     if not served:
         return {}

@@ -1,4 +1,4 @@
-"""What drills can break of web servers."""
+"""The web servers as targets of `cluster drill`."""
 
 from collections.abc import Iterator
 
@@ -11,7 +11,7 @@ FILES = {"nginx": "/etc/nginx/nginx.conf", "apache": "/etc/apache2/apache2.conf"
 
 
 def drills(topology: Topology) -> Iterator[DrillTarget]:
-    """Yield each group of web servers. It survives a failure behind a load balancer."""
+    """Yield each group of web servers. A group survives a failure only if it is behind a load balancer."""
     for group in members(topology):
         web = topology.web[group.name]
         alone = "it has only one node" if len(web.nodes) == 1 else ""
@@ -20,6 +20,6 @@ def drills(topology: Topology) -> Iterator[DrillTarget]:
             (group,),
             UNITS[web.engine],
             web.port,
-            needs_force=alone or ("no load balancer is before all its nodes" if group.noticed else ""),
+            needs_force=alone or ("no load balancer is in front of all its nodes" if group.noticed else ""),
             configuration=FILES[web.engine],
         )

@@ -33,7 +33,7 @@ def test_nothing_is_installed_if_one_certificate_does_not_belong_to_its_key(fold
     issuing = new_issuing(new_root("shop", NOW), "shop", SCOPE, NOW)
     keys = {name: str(folder.parent / f"{name}.key") for name in ("edge", "logs")}
     chains = {name: sign(issuing, signing_requests.create_request(key), TERMS, NOW) for name, key in keys.items()}
-    with pytest.raises(ValueError, match="that of logs does not belong to its key"):
+    with pytest.raises(ValueError, match="certificate logs does not belong to its key"):
         install({"edge": chains["edge"], "logs": chains["edge"]})
     assert not folder.exists()
     install(chains)

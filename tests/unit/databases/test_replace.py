@@ -164,7 +164,7 @@ def test_status_reports_replicas_outside_of_the_topology() -> None:
     here = NodeState(running=True, read_only=False, master=True, clients=2, strangers=["192.0.2.9"])
     rows = {"db1": state.member(None) | here.__dict__ | {"state": "primary"}}
     row = state.describe(database, rows, None) | {"nodes": rows}
-    assert any("192.0.2.9 is not a node of it" in text for _, text in state.problems(database, row))
+    assert any("192.0.2.9 is not a node of the database" in text for _, text in state.problems(database, row))
     member = {"state": "Synced", "primary": True, "members": 4, "waiting": 0, "position": "9", "read_only": False}
     group = Database.model_validate({"nodes": ["db1", "db2", "db3"]})
     nodes = dict.fromkeys(group.nodes, member)

@@ -131,7 +131,7 @@ def test_some_nodes_give_up_their_services_before_a_lab_deletes_them() -> None:
 @pytest.mark.parametrize(
     ("node", "hint"),
     [
-        ("db1", "give its place to a spare first: cluster db replace db1"),
+        ("db1", "first replace it with a spare node: cluster db replace db1"),
         ("s3", "replace it in `shares.files.arbiter` by another node, run `cluster up`, then repeat this command"),
         (
             "c2",

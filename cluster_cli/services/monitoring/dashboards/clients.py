@@ -2,7 +2,7 @@
 
 from cluster_cli.services.monitoring.dashboards.panel import YES_NO, Dashboard, Panel, Row, Variable, query
 
-OF = '{balancer=~"$balancer",frontend=~"$frontend"}'
+OF = '{balancer=~"$balancer",frontend=~"$frontend"}'  # selects what the dashboard's variables choose
 BY, NAMED = "(balancer, frontend, address)", "{{balancer}}/{{frontend}} {{address}}"
 
 CLIENTS = Dashboard(

@@ -6,7 +6,7 @@ from typing import Any
 from cluster_cli.services.monitoring.dashboards.panel import WIDTH, Dashboard, Panel, Row, Variable
 
 SCHEMA = 39  # of Grafana 10.4; newer versions convert it
-TAG = "cluster"  # all dashboards have it, and link to each other by it
+TAG = "cluster"  # all dashboards have this tag, and link to each other by it
 SOURCE = {"type": "prometheus", "uid": "${datasource}"}
 KINDS = {"graph": "timeseries", "number": "stat", "table": "table", "states": "state-timeline"}
 GOOD, WARN, BAD, NEUTRAL = "green", "orange", "red", "blue"

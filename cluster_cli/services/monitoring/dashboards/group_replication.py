@@ -3,7 +3,8 @@
 from cluster_cli.services.monitoring.dashboards.panel import DATABASE, YES_NO, Dashboard, Panel, Row, query
 
 OF = '{database=~"$database"}'
-ALONE = " unless on (instance) mysql_global_status_wsrep_cluster_size"  # Galera has the same metrics
+# Leaves out Galera nodes, which have the same metrics.
+ALONE = " unless on (instance) mysql_global_status_wsrep_cluster_size"
 NAMED = "{{database}} {{instance}}"
 
 GROUP_REPLICATION = Dashboard(

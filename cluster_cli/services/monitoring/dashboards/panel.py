@@ -18,12 +18,17 @@ Part = Literal[
     "backup",
     "logs",
 ]
-WIDTH = 24  # of a dashboard, in Grafana's columns
+WIDTH = 24  # width of a dashboard, in Grafana's columns
 
 
 @dataclass(frozen=True)
 class Query:
-    """PromQL, with `$name` for variables of the dashboard. legend: with `{{label}}` for labels of the result."""
+    """A query of a panel.
+
+    Attributes:
+        expr: The PromQL expression. `$name` stands for a variable of the dashboard.
+        legend: The name of each series. `{{label}}` stands for a label of the result.
+    """
 
     expr: str
     legend: str = ""
@@ -31,12 +36,22 @@ class Query:
 
 @dataclass(frozen=True)
 class Panel:
-    """A panel. description: its tooltip.
+    """A panel of a dashboard.
 
-    unit: name in Grafana (Grafana's documentation, "Standard units"). width, height: in Grafana's columns and
-    rows. words: texts to show instead of values. limits: thresholds of a warning and of a bad value; if the second
-    is lower, low values are bad. needs: the part of a cluster that has its metrics. may_be_empty: why it can be
-    empty in a healthy cluster; if it is not set, the panel must have data.
+    Attributes:
+        title: The heading of the panel.
+        queries: The queries whose results it shows.
+        description: The text of its tooltip.
+        kind: How the results are shown.
+        unit: The name of the unit in Grafana (Grafana's documentation, "Standard units").
+        width: The width in Grafana's columns.
+        height: The height in Grafana's rows.
+        words: Texts to show instead of certain values.
+        limits: The thresholds of a warning and of a bad value. If the second is lower, low values are bad.
+        highest: The upper end of the scale; None to let Grafana choose it.
+        stacked: Whether the series of a graph are stacked.
+        needs: The part that a cluster must have for the metrics of the panel to exist.
+        may_be_empty: Why the panel can be empty in a healthy cluster. Without a reason, it must have data.
     """
 
     title: str
@@ -74,9 +89,15 @@ class Variable:
 
 @dataclass(frozen=True)
 class Dashboard:
-    """A dashboard. name: of its file; its UID, which is in URLs, is derived from it and must not change.
+    """A dashboard.
 
-    needs: the part of a cluster that it is about; other clusters do not get it.
+    Attributes:
+        name: The name of its file. It must not change, because the UID in the dashboard's URL is derived from it.
+        title: The heading of the dashboard.
+        description: A sentence about what it shows.
+        rows: Its panels, in rows.
+        variables: The variables with which users filter its panels.
+        needs: The part of a cluster that it is about. Clusters without that part do not get the dashboard.
     """
 
     name: str

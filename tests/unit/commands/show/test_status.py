@@ -12,7 +12,7 @@ from cluster_cli.commands.show.status import table
 from cluster_cli.operations.status.answers import system
 
 NAMES = ("lb1", "lb2", "web1", "web2", "db1", "db2", "db3")
-GUARANTEE = "every acknowledged write is on 3 nodes; 1 more may fail"
+GUARANTEE = "every acknowledged write is on 3 nodes; 1 node can fail"
 
 
 def node(number: int, **changes: Any) -> dict[str, Any]:

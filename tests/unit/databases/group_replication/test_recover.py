@@ -53,7 +53,7 @@ def test_one_of_three_nodes_may_fail() -> None:
     found = status_of(healthy_group())
     assert (found["primary"], found["writable"], found["may_fail"]) == ("db1", True, 1)
     assert found["replicas"]["db2"] == {"running": True, "lag_seconds": 0.0, "behind": 0}
-    assert found["guarantee"].endswith("1 more may fail")
+    assert found["guarantee"].endswith("1 node can fail")
     assert list(problems(TOPOLOGY, {"main": found}, ALL)) == []
 
 

@@ -43,4 +43,6 @@ load_balancers:
         "web server intern on web1 is interrupted: no load balancer is in front of it",
     ]
     (found,) = effects(topology, document, "lb1")
-    assert found == "clients of load balancer edge on lb1 must use another one: it has no virtual IP"
+    assert (
+        found == "clients of load balancer edge on lb1 must use another node: the load balancer has no virtual IP"
+    )

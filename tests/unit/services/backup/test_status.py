@@ -82,8 +82,8 @@ def test_old_and_failed_backups_of_files_are_reported() -> None:
     found = described(files, {"bak1": Outcome(0, json.dumps({"since": 0, "databases": known}), "")}, NOW)
     assert list(found["site"]["bak1"]) == ["files", "watched_seconds"]
     assert list(problems(files, found, REACHED)) == [
-        ("bak1: the last copy of site is 2 d old", "cluster backup run site"),
-        ("bak1: the last copy of mail failed: web1 does not answer", "cluster backup run mail"),
+        ("bak1: the last backup of site is 2 d old", "cluster backup run site"),
+        ("bak1: the last backup of mail failed: web1 does not answer", "cluster backup run mail"),
     ]
 
 

@@ -18,7 +18,10 @@ def said(word: str) -> Outcome:
 def test_a_service_with_all_nodes() -> None:
     found = state(SERVICE, {"n1": said("leader"), "n2": said("follower"), "n3": said("follower")})
     assert (found["leader"], found["majority"], found["may_fail"]) == ("n1", True, 1)
-    assert list(rows({"locks": found}))[0] == ("coordination locks", "1 more may fail")
+    assert list(rows({"locks": found}))[0] == (
+        "coordination locks",
+        "1 more node can fail without stopping writes",
+    )
 
 
 def test_a_full_service_accepts_no_writes() -> None:

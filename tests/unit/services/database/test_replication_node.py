@@ -125,7 +125,7 @@ def test_a_replica_that_just_died_does_not_acknowledge() -> None:
     """The primary still counts a dead replica for some seconds."""
     found = described(output(**PRIMARY), output(**REPLICA), SILENT)
     assert found["may_fail"] == 0
-    assert found["guarantee"].endswith("one replica; if that one fails, writes wait")
+    assert found["guarantee"].endswith("one replica; if that replica fails, writes wait")
 
 
 def test_problems_lead_to_the_right_command() -> None:

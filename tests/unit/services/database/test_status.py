@@ -34,7 +34,7 @@ def of_two(outcome: Outcome) -> Outcome:
 def test_three_nodes_spare_one(topology: Topology) -> None:
     found = described(topology, "main", {"db1": GOOD, "db2": GOOD, "db3": GOOD}, "db2")
     assert (found["writable"], found["may_fail"], found["primary"]) == (True, 1, "db2")
-    assert found["guarantee"] == "every acknowledged write is on 3 nodes; 1 more may fail"
+    assert found["guarantee"] == "every acknowledged write is on 3 nodes; 1 node can fail"
     assert found["addresses"] == {"write": "192.0.2.100:3306", "read": "192.0.2.100:3307"}
     assert found["replicas"] == dict.fromkeys(("db1", "db3"), {"running": True, "behind": 0})
     assert found["quorum"] == {"votes": 3, "present": 3, "has": True}
@@ -46,7 +46,7 @@ def test_two_nodes_spare_none(topology: Topology, third: Outcome) -> None:
     two = of_two(GOOD)
     found = described(topology, "main", {"db1": two, "db2": two, "db3": third}, "db1")
     assert (found["writable"], found["may_fail"]) == (True, 0)
-    assert "if one more fails, writes stop" in found["guarantee"]
+    assert "if one more node fails, writes stop" in found["guarantee"]
     reported = list(problems(topology, {"main": found}, ALL))
     assert len(reported) == 1
     assert reported[0].text.startswith("db3: is not in the group")
@@ -93,7 +93,7 @@ def test_a_node_that_just_died_has_no_vote(topology: Topology) -> None:
     found = described(topology, "main", {"db1": GOOD, "db2": GOOD, "db3": Outcome(255, "", "timed out")}, "db1")
     assert found["quorum"]["present"] == 2
     assert found["may_fail"] == 0
-    assert found["guarantee"].endswith("if one more fails, writes stop until it is back")
+    assert found["guarantee"].endswith("if one more node fails, writes stop until it is back")
 
 
 def test_an_unreachable_database_is_not_recovered_but_started(topology: Topology) -> None:

@@ -30,7 +30,10 @@ Item = dict[str, Any]
 class Change:
     """A certificate that has to be installed.
 
-    why: the reason. given: the certificate and its key, if the cluster does not issue it.
+    Attributes:
+        item: The entry of the certificate in the task's argument `wanted`.
+        why: The reason why it has to be installed.
+        given: The certificate and its key, if they come from files or ACME; None if the cluster issues it.
     """
 
     item: Item
@@ -39,12 +42,12 @@ class Change:
 
     @property
     def name(self) -> str:
-        """The name of its directory."""
+        """The name of the certificate's directory."""
         return str(self.item["name"])
 
 
 class ActionModule(ActionBase):  # type: ignore[misc]
-    """See the documentation of the module. Without changes it needs one connection, otherwise three."""
+    """See the documentation of the module. It calls the node once if nothing changes, otherwise three times."""
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         super().run(tmp, task_vars)

@@ -41,7 +41,7 @@ class ActionModule(ActionBase):  # type: ignore[misc]
             raise
 
     def _take_part(self) -> dict[str, Any]:
-        """Let this node vote, and correct the accounts and the members of the cluster."""
+        """Make this node a voting member, and correct the accounts and the members of the cluster."""
         members, here = self._task.args["members"], NodeState(**self._step("look"))
         self.messages.publish("state", json.dumps(here._asdict()))
         rows = self.messages.states(members, ANSWER_SECONDS)
@@ -64,9 +64,10 @@ class ActionModule(ActionBase):  # type: ignore[misc]
         return {"changed": bool(done) or not here.votes, "done": done}
 
     def _join(self, states: Mapping[str, NodeState]) -> None:
-        """Add this node to the cluster, when all nodes with data work and no other node joins.
+        """Add this node to the cluster, once all nodes with data work and no other node is joining.
 
-        First, every node that lost its data leaves the cluster, because no node can join beside a missing member.
+        First, every node that lost its data leaves the cluster, because no node can join while a member is
+        missing.
         """
         empty = {node for node, state in states.items() if not state.votes and not state.holds}
         self.messages.wait_for("votes", states.keys() - empty, START_SECONDS)
@@ -77,7 +78,7 @@ class ActionModule(ActionBase):  # type: ignore[misc]
             show_old_data(self.messages.node, aside)
 
     def _update_accounts(self) -> list[str]:
-        """Create and correct the accounts, and return the changes. The first node does it for all."""
+        """Create and correct the accounts, and return the changes. The first node to get here does it for all."""
         with self.messages.lock.open("w") as lock:
             fcntl.flock(lock, fcntl.LOCK_EX)
             if self.messages.senders("accounts"):
@@ -87,7 +88,10 @@ class ActionModule(ActionBase):  # type: ignore[misc]
         return done
 
     def _remove_former_members(self, states: Mapping[str, NodeState]) -> list[str]:
-        """Remove members that are not in the topology, if all other nodes vote. The first node does it for all."""
+        """Remove members that are not in the topology, provided that all other nodes vote.
+
+        The first node to get here removes them, and the later nodes find nothing left to do.
+        """
         self.messages.wait_for("votes", states.keys(), JOIN_SECONDS)
         if self.messages.senders("failed"):
             return []
@@ -97,7 +101,7 @@ class ActionModule(ActionBase):  # type: ignore[misc]
         return [f"remove member {name}" for name in removed]
 
     def _in_turn(self, step: str) -> dict[str, Any]:
-        """Run a step on the node while no other node runs one in turn. Raises StepFailedError."""
+        """Run a step on the node while holding the lock that all nodes share. Raises StepFailedError."""
         with self.messages.lock.open("w") as lock:
             fcntl.flock(lock, fcntl.LOCK_EX)
             return self._step(step)

@@ -19,9 +19,9 @@ class ActionModule(GuardedChange):  # type: ignore[misc]
     REMEDY = "Check the allowed sources in `firewall` in the topology."
 
     def connect_again(self, task_vars: dict[str, Any] | None) -> bool:
-        """Open a new SSH connection only for the test. Ansible keeps its own: reconnecting takes much longer.
+        """Open a new SSH connection as a test. Ansible keeps its own connection, because reconnecting is slow.
 
-        With its full name, the loader returns the OpenSSH plugin even if the tasks run with Mitogen.
+        The plugin is loaded by its full name, so that it is the OpenSSH plugin even if the tasks run with Mitogen.
         """
         variables = (task_vars or {}) | NEW_CONNECTION
         names = [name for name in constants.config.get_plugin_vars("connection", "ssh") if name in variables]

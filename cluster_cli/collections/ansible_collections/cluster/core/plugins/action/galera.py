@@ -52,7 +52,10 @@ class ActionModule(ActionBase):  # type: ignore[misc]
         return result
 
     def _refuse_to_join(self, messages: NodeMessages, states: dict[str, NodeState], why: str) -> dict[str, Any]:
-        """Fail, because data that only this node has would be lost. Keep foreign data out of the group."""
+        """Fail, because data that only this node has would be lost if it joined.
+
+        If the data is from outside the cluster, Galera is also disabled on the node, so that it cannot join later.
+        """
         messages.publish("failed")
         if states[messages.node].foreign and not self._task.check_mode:
             self._call("disable_galera")
@@ -80,7 +83,10 @@ class ActionModule(ActionBase):  # type: ignore[misc]
         return self._follow_plan(messages, states, look)
 
     def _stop_server(self, state: NodeState) -> dict[str, Any]:
-        """Stop a server that runs without Galera. Kill one that waits for its group: it accepts no commands."""
+        """Stop a server that runs without Galera.
+
+        Kill a server that waits for its group: it accepts no commands.
+        """
         return self._call("stop" if state.alone else "kill")
 
     def _follow_plan(
@@ -130,7 +136,10 @@ class ActionModule(ActionBase):  # type: ignore[misc]
             time.sleep(1)
 
     def _start(self, messages: NodeMessages, decision: Plan, *, aside: bool) -> dict[str, Any]:
-        """Start the group, or join it when no other node is joining. aside: rename the old data first."""
+        """Start the group, or join it when no other node is joining.
+
+        If `aside` is true, old data is renamed first.
+        """
         first = decision.first == messages.node
         if decision.first and not first:
             messages.wait_for("succeeded", {decision.first}, self._timeout)

@@ -73,7 +73,9 @@ class ActionModule(ActionBase):  # type: ignore[misc]
                 )
                 return {"failed": True, "msg": what}
         verdict, copied = "failed", copy_receivers(states, decision, self.members)
-        if messages.node in copied:  # a donor serves one node at a time, and a rejected node retries for minutes
+        # Nodes clone one after another, because a donor serves one node at a time, and a rejected node retries for
+        # minutes.
+        if messages.node in copied:
             ahead = {name for name in copied[: copied.index(messages.node)] if name in messages.nodes}
             messages.wait_for("succeeded", ahead, self._timeout)
         try:

@@ -51,7 +51,7 @@ class ActionModule(ActionBase):  # type: ignore[misc]
         return result
 
     def _record(self, added: list[str], removed: list[str], task_vars: dict[str, Any] | None) -> None:
-        """Record installed and removed packages in the ledger of the node."""
+        """Record installed and removed packages in the node's ledger, the list of changes that can be undone."""
         self._execute_module(
             module_name="cluster.core.packages",
             module_args={"name": added, "removed": removed},
@@ -59,7 +59,7 @@ class ActionModule(ActionBase):  # type: ignore[misc]
         )
 
     def _installed(self, names: Sequence[str] = ()) -> dict[str, str]:
-        """Return the versions of the installed packages. names: packages to look for; all packages if empty."""
+        """Return the versions of the installed packages among `names`, or of all packages if `names` is empty."""
         words = " ".join(map(shlex.quote, names))
         shown = "${Package} ${Version} ${db:Status-Status}\\n"
         output = self._low_level_execute_command(f"dpkg-query --show --showformat='{shown}' {words} 2>/dev/null")
@@ -69,7 +69,7 @@ class ActionModule(ActionBase):  # type: ignore[misc]
     def _apt(self, names: list[str], valid: int | None, task_vars: dict[str, Any] | None) -> dict[str, Any]:
         """Install packages with ansible.builtin.apt.
 
-        valid: maximum age of the package index in seconds. None uses the existing index.
+        `valid` is the maximum age of the package index in seconds. With None, the existing index is not updated.
         """
         index = {"update_cache": False} if valid is None else {"cache_valid_time": valid}
         result: dict[str, Any] = self._execute_module(

@@ -20,8 +20,8 @@ from ansible_collections.cluster.core.plugins.plugin_utils.replication_successor
 
 from cluster_cli.services.database.replication_node import NodeState
 
-CATCH_UP_SECONDS = 5  # limit for the new primary to apply the last writes; meanwhile, no node takes any
-OPEN_SECONDS = 600  # until the new primary reports whether it takes writes
+CATCH_UP_SECONDS = 5  # time limit for the new primary to apply the last writes; meanwhile, no node takes writes
+OPEN_SECONDS = 600  # time limit for the new primary to report whether it takes writes
 START_SECONDS = 1800  # includes crash recovery
 
 
@@ -30,9 +30,9 @@ class StepFailedError(Exception):
 
     @property
     def certainly_failed(self) -> bool:
-        """Return whether the program on the node gave a reason. Otherwise, the step may have succeeded.
+        """Return whether the step is known to have failed, because the program on the node gave a reason.
 
-        An example is a connection that was lost before the answer.
+        Without a reason, the step may have succeeded; for example, if the connection was lost before the answer.
         """
         return bool(self.args[0].get("refused"))
 
@@ -99,7 +99,7 @@ class ActionModule(ActionBase):  # type: ignore[misc]
         return {"changed": stale, "done": self.done}
 
     def _move_primary(self) -> dict[str, Any]:
-        """Make another node the primary if the current one asks for it, with the steps of a switchover."""
+        """Switch over to another node if the current primary needs a restart."""
         self.messages = self._messages_for("replace-primary")
         needs_restart = bool(self._task.args["replace_primary"])
         self.messages.publish("restart-answer", "yes" if needs_restart else "")
@@ -143,7 +143,7 @@ class ActionModule(ActionBase):  # type: ignore[misc]
     def _take_writes(self, old: str) -> None:
         """Promote this node when the old primary has stopped writes.
 
-        If this node certainly was not promoted, tell the old primary.
+        If the promotion is known to have failed, tell the old primary, so that it can take writes again.
         """
         try:
             if not self._wait_for("stopped-writes", old, ANSWER_SECONDS):
@@ -157,7 +157,7 @@ class ActionModule(ActionBase):  # type: ignore[misc]
         self.messages.publish("takes-writes")
 
     def _end_failed_switchover(self, new: str) -> None:
-        """Take writes again if the new primary certainly takes none. Always raises StepFailedError."""
+        """Let the old primary take writes again if the new one is known to take none. Raises StepFailedError."""
         old = self.messages.node
         if new in self.messages.senders("not-promoted"):
             self._step("open")
@@ -192,9 +192,9 @@ class ActionModule(ActionBase):  # type: ignore[misc]
         return {name: NodeState(**{key: row[key] for key in row if key in fields}) for name, row in rows.items()}
 
     def _act_as_primary(self, decision: Plan, states: dict[str, NodeState]) -> None:
-        """Carry out the part of the primary: accept writes, and send copies.
+        """Carry out the part of the primary: accept writes, and send copies of the data.
 
-        Before, it creates an empty database, or fetches the writes that only another node has.
+        Before that, the primary creates an empty database, or fetches the writes that only another node has.
         """
         state = states[self.messages.node]
         # If all other nodes still need a copy, no replica can acknowledge a write yet.
@@ -247,14 +247,16 @@ class ActionModule(ActionBase):  # type: ignore[misc]
             self._change("takes writes", "promote")
 
     def _send_copies(self, decision: Plan) -> None:
-        """Send a copy of this node's data to each node that should get it from here, one after another.
+        """Send a copy of this node's data to each node that should get it from this node, one after another.
 
-        A receiver that fails reports it itself. This node and the next receivers continue.
+        A receiver that fails reports its own error. This node then continues with the next receiver.
         """
         receivers = [
             name for name, part in decision.parts.items() if part.kind == COPY and part.node == self.messages.node
         ]
-        if receivers:  # they ask only after "primary-ready", so ANSWER_SECONDS must not begin earlier
+        # Receivers ask for a copy only after "primary-ready", so the timeout ANSWER_SECONDS must not start
+        # earlier.
+        if receivers:
             self._wait_for("primary-ready", decision.primary, self._timeout)
         for name in receivers:
             if name in self.messages.nodes and self._wait_for("needs-copy", name, ANSWER_SECONDS):

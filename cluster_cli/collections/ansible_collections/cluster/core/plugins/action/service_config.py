@@ -68,8 +68,10 @@ class ActionModule(ActionBase):  # type: ignore[misc]
 
 
 def play_of(task_vars: dict[str, Any]) -> str:
-    """Return the name of the play for a file name. Nodes of other plays have the same service for another purpose.
+    """Return the name of the play, in a form that can be part of a file name.
 
-    All tasks of a play share it: a node that skips the second change of a service does not delay the others.
+    Nodes take turns only within one play, because nodes of other plays run the same service for another purpose.
+    All tasks of a play use the same name, so a node that skips a second change of the service does not delay the
+    other nodes.
     """
     return re.sub(r"\W+", "-", str(task_vars.get("ansible_play_name", "")))

@@ -26,7 +26,7 @@ class ActionModule(ActionBase):  # type: ignore[misc]
             return state
         states = messages.states(args["members"], ANSWER_SECONDS)
         if refused := [name for name in states if states[name].get("failed")]:
-            return unchanged(f"{refused[0]} rejected them")
+            return unchanged(f"{refused[0]} rejected the settings")
         chosen = least_used(states, args["members"])
         if chosen == messages.node:
             return self._try(messages)
@@ -58,12 +58,12 @@ class ActionModule(ActionBase):  # type: ignore[misc]
 
 
 def unchanged(why: str) -> dict[str, Any]:
-    """Return the result of a node that keeps its settings because of another one."""
+    """Return the result of a node that keeps its settings because they failed on another node."""
     return {"failed": True, "msg": f"the settings were not changed on this node, because {why}"}
 
 
 def least_used(states: dict[str, dict[str, Any]], members: list[str]) -> str:
-    """Return the node that clients use least; empty if no other node could serve them meanwhile."""
+    """Return the node that clients use least; empty if no other node could serve its clients during the trial."""
     candidates = {name: states[name]["usage"] for name in members if name in states and states[name]["able"]}
     chosen = min(candidates, key=lambda name: candidates[name], default="")
     return chosen if chosen and (len(candidates) > 1 or not candidates[chosen]) else ""

@@ -17,8 +17,9 @@ short_description: Stop a run between two tasks if a file exists or a lease has 
 description:
   - Before each task, checks whether the file in the environment variable CLUSTER_STOP_FILE exists. If it does,
     interrupts Ansible as Ctrl-C does. At that moment, no task is running on any node.
-  - Does the same if the lease has ended. The file in CLUSTER_LEASE_FILE has the end of the lease in seconds of
-    CLOCK_BOOTTIME. After a suspend, the machine first gets time to renew the lease.
+  - Also interrupts Ansible if the lease of the cluster's lock has ended. The file that CLUSTER_LEASE_FILE names
+    contains the end of the lease, in seconds of CLOCK_BOOTTIME. After a suspend, the machine first gets time to
+    renew the lease.
 author: the cluster maintainers
 """
 
@@ -44,7 +45,7 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]
 def has_ended(lease: Path, patience: float) -> bool:
     """Return whether a lease has ended and is not renewed within `patience` seconds.
 
-    lease: a file with the end of the lease in seconds of CLOCK_BOOTTIME, or 0 if the lease is lost.
+    The file `lease` contains the end of the lease in seconds of CLOCK_BOOTTIME, or 0 if the lease is lost.
     """
     limit = clock_gettime(CLOCK_BOOTTIME) + patience
     while (until := float(lease.read_text())) < (now := clock_gettime(CLOCK_BOOTTIME)):

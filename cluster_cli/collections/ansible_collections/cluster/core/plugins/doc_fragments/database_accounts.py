@@ -8,13 +8,13 @@ class ModuleDocFragment:
 
     DOCUMENTATION = """
 options:
-  schemas: {description: The schemas., type: list, elements: str, default: []}
+  schemas: {description: Schemas to create., type: list, elements: str, default: []}
   watcher:
     description: System account that may read the state of the server over its socket. Empty for none.
     type: str
     default: ''
   accounts:
-    description: The accounts.
+    description: Accounts of applications to create or correct.
     type: list
     elements: dict
     default: []

@@ -33,7 +33,7 @@ class InventoryModule(BaseInventoryPlugin):  # type: ignore[misc]
         return super().verify_file(path) and path.endswith(("topology.yml", "topology.yaml"))
 
     def render(self, workspace: Any) -> Any:
-        """Return the hosts with their variables. The scenarios of molecule change some."""
+        """Return the hosts with their variables. The molecule scenarios override this to change some variables."""
         return workspace.render()
 
     def parse(self, inventory: Any, loader: Any, path: str, cache: bool = True) -> None:

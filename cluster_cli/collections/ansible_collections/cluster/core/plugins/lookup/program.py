@@ -19,8 +19,9 @@ description:
   - A program is a module with the function C(main), which may return an exit code.
   - The files are the module and all modules of C(cluster_node) that it imports, also inside functions. They are
     started by C(python3 -IB PATH).
-  - A program that imports no other module of C(cluster_node) is one file. If it gets its first import, give it a
-    new path, because a directory cannot replace a file. Remove the old file with C(state=absent).
+  - A program that imports no other module of C(cluster_node) is installed as one file, and any other program as a
+    directory. If you add the first such import to a program, give the program a new path, because a directory
+    cannot replace a file. Remove the old file with C(state=absent).
   - Files of earlier versions in the program's directory are removed.
 options:
   _terms:
@@ -29,7 +30,8 @@ options:
   path:
     description:
       - Where the program is installed.
-      - Without it, the lookup returns the text of a program that is one file, for the standard input of Python.
+      - Without this option, the lookup returns the text of a program that is one file, for the standard
+        input of Python.
     type: str
 """
 

@@ -6,14 +6,17 @@ import os
 from ansible_collections.cluster.core.plugins.module_utils.ledger import FOLDER, write_json
 
 ACCEPTED = os.path.join(FOLDER, "accepted.json")
-STOP_FOR_PORT = "makes_way"  # the key in the file, which older versions also use
+STOP_FOR_PORT = "makes_way"  # the key in accepted.json; it cannot be renamed, because older versions use it too
 
 
 def read():
     """Return the existing services that the user allowed to be replaced.
 
-    keys: identifiers of the services. STOP_FOR_PORT: units to stop because the cluster needs their port, each with
-    the configuration file that needs it. stopped: units that were already stopped for this reason.
+    Returns:
+        "keys": The identifiers of the services.
+        STOP_FOR_PORT: The units to stop because the cluster needs their port, each with the configuration file
+            that needs the port.
+        "stopped": The units that were already stopped for this reason.
     """
     accepted = {"keys": [], STOP_FOR_PORT: [], "stopped": []}
     try:

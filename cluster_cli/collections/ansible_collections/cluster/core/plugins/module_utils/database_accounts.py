@@ -5,7 +5,7 @@ WRITE = (*READ, "INSERT", "UPDATE", "DELETE", "EXECUTE", "CREATE TEMPORARY TABLE
 OWNER = (*WRITE, "CREATE", "ALTER", "DROP", "INDEX", "REFERENCES", "TRIGGER", "CREATE VIEW", "CREATE ROUTINE",
          "ALTER ROUTINE", "EVENT")  # fmt: skip
 RIGHTS = {"read": READ, "write": WRITE, "owner": OWNER}
-DOORBELL = "cluster-doorbell"  # account of the health check; it can read the state of the server, but no tables
+DOORBELL = "cluster-doorbell"  # account of the health check service; it can read the server's state, but no tables
 ACCOUNT = {
     "name": {"type": "str", "required": True},
     "secret": {"type": "str", "no_log": False},

@@ -25,8 +25,9 @@ def checksum(paths):
 def newest(paths, folders=False):
     """Return the time of the last change of these files, in seconds since the epoch. Return 0 if there are none.
 
-    This is the ctime, because renaming a file keeps its mtime. folders: include directories, to detect removed
-    files. Use this only without a checksum, because temporary files also change directories.
+    This is the ctime, because renaming a file keeps its mtime. With `folders`, the times of directories count too,
+    which detects removed files. Use `folders` only if no checksum is available, because temporary files also
+    change the time of a directory.
     """
     names = [name for root in paths for name in files_below(root)] + (list(paths) if folders else [])
     return max((os.stat(name).st_ctime for name in names if os.path.exists(name)), default=0)

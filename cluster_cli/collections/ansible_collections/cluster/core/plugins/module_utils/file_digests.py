@@ -9,7 +9,10 @@ DIGESTS = os.path.join(FOLDER, "files.json")
 
 
 def record_digests(digests):
-    """Record the digests of files after they were written. digests: by path; None for a file that was removed."""
+    """Record the digests of files after they were written.
+
+    `digests` has the digest of each path, or None for a file that was removed.
+    """
     try:
         with open(DIGESTS, encoding="utf-8") as handle:
             before = json.load(handle)

@@ -40,10 +40,10 @@ def loaded_table(module):
 
 
 def normalized(listing):
-    """Return the output of `nft list` in a normalized form.
+    """Return the output of `nft list` in a form that can be compared.
 
-    nft lists a set of one range as the range itself after the rules were loaded again. Newer versions add the
-    number of elements as a comment.
+    Two differences are removed. After the rules were loaded again, nft lists a set of one range as the plain
+    range. Newer versions of nft also add the number of elements as a comment.
     """
     return re.sub(r"\t# count \d+$", "", re.sub(r"\{ ([0-9./-]+) \}", r"\1", listing), flags=re.MULTILINE)
 

@@ -1,4 +1,4 @@
-"""Directories that other accounts can enter, whatever the umask of the login session (pam_umask)."""
+"""Create and clean up directories. Other accounts can enter them, whatever the session's umask (pam_umask)."""
 
 import os
 import shutil

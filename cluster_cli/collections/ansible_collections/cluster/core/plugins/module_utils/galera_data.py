@@ -12,7 +12,7 @@ NOT_MOVED = {ASIDE, "lost+found"}
 
 
 def data_megabytes():
-    """Return the size of the data directory."""
+    """Return the size of the data directory in MiB."""
     size = 0
     for folder, _, names in os.walk(DATA):
         for name in names:

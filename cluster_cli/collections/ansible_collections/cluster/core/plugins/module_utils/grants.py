@@ -21,7 +21,7 @@ def schema_pattern(schema):
 def parse_grants(grants, all_privileges=(ALL,)):
     """Return the privileges in the output of SHOW GRANTS by object. Return None if it has a role or a proxy.
 
-    all_privileges: the privileges that the server abbreviates as ALL PRIVILEGES on a schema.
+    `all_privileges` lists the privileges that the server abbreviates as ALL PRIVILEGES on a schema.
     """
     by_target = {}
     for line in grants:
@@ -44,11 +44,11 @@ def grant_statements(account_name, wanted):
 
 
 def privilege_statements(account_name, grants, wanted, all_privileges=(ALL,)):
-    """Yield the statements that give an account exactly these privileges.
+    """Yield the statements that give an account exactly the wanted privileges.
 
-    grants: the output of SHOW GRANTS, empty for a new account. Missing privileges are granted before others are
-    revoked, so clients keep those that they need. There are two exceptions, in which an account has no privileges
-    for a moment: it has a role, or ALL PRIVILEGES on a schema of MariaDB. `cluster` grants neither.
+    `grants` is the output of SHOW GRANTS; it is empty for a new account. Missing privileges are granted before
+    extra ones are revoked, so clients keep those that they need. In two cases, an account has no privileges for a
+    moment: if it has a role, or if it has ALL PRIVILEGES on a schema of MariaDB. `cluster` grants neither.
     """
     current = parse_grants(grants, all_privileges)
     if current is None:
@@ -65,5 +65,5 @@ def privilege_statements(account_name, grants, wanted, all_privileges=(ALL,)):
             yield f"REVOKE {', '.join(revoked)} ON {target} FROM {account_name}"
         if OPTION in extra:
             yield f"REVOKE {OPTION} ON {target} FROM {account_name}"
-        if ALL in privileges and target in wanted:  # revoking ALL PRIVILEGES also took the wanted ones
+        if ALL in privileges and target in wanted:  # revoking ALL PRIVILEGES also revoked the wanted ones
             yield from grant_statements(account_name, {target: wanted[target]})

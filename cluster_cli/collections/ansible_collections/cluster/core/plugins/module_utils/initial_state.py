@@ -1,6 +1,7 @@
 """The state of a node before the cluster changed it: its units, accounts, host name and time zone.
 
-The state is recorded once, with the first entry of the ledger. The module `undo` restores it.
+The state is recorded once, before the first change is written to the ledger (ledger.py). The module `undo`
+restores it.
 """
 
 import glob

@@ -81,7 +81,7 @@ def record_file(path):
 
 
 def record_files(paths):
-    """Do the same for several files. The ledger is written only once, because a flush to the disk takes long."""
+    """Record several files as `record_file` does. The ledger is written only once, because a flush is slow."""
     ledger = read()
     new = [path for path in dict.fromkeys(paths) if path not in ledger["created"] + ledger["replaced"]]
     for path in new:

@@ -14,8 +14,8 @@ PREFIX, SALT_LENGTH = b"$A$", 20
 def matches(stored, password):
     """Return whether a stored hash belongs to this password.
 
-    caching_sha2_password stores `$A$`, thousands of rounds in hexadecimal, `$`, a salt of 20 bytes, and the
-    SHA-crypt digest (sql/auth/sha2_password.cc).
+    caching_sha2_password stores these parts in order: `$A$`, the number of rounds in thousands as hexadecimal
+    digits, `$`, a salt of 20 bytes, and the SHA-crypt digest (sql/auth/sha2_password.cc).
     """
     if not stored.startswith(PREFIX) or len(stored) < len(PREFIX) + 4 + SALT_LENGTH:
         return False
@@ -58,9 +58,9 @@ def encode(digest):
 
 
 def password_statements(account_name, stored, wanted):
-    """Yield the statements after which an account accepts exactly the wanted passwords, one or two.
+    """Yield the statements after which an account accepts exactly the wanted passwords (one or two).
 
-    stored: the hashes that the server stores (Server.passwords), empty for a new account.
+    `stored` has the hashes that the server stores (`Server.passwords`); it is empty for a new account.
     """
     clause = f"{account_name} IDENTIFIED WITH caching_sha2_password BY"
     if not stored:

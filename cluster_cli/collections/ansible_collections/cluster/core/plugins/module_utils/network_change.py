@@ -31,9 +31,12 @@ OWN_FILES = re.compile(r"05-cluster-.+\.(network|netdev)")
 
 
 class Change:
-    """A change of interfaces. rows: the interfaces. files: new text by path, None for a file to remove.
+    """A change of interfaces.
 
-    managers: the program that manages each interface now, for interfaces that are taken over.
+    Attributes:
+        rows: The wanted interfaces.
+        files: The new text of each configuration file, by path; None for a file to remove.
+        managers: The program that currently manages each interface that the cluster takes over.
     """
 
     def __init__(self, rows, files, managers):
@@ -42,7 +45,7 @@ class Change:
         self.networkd_ran = interfaces.networkd_runs()
 
     def devices(self):
-        """Return bonds and VLANs whose definition changed or was removed. VLANs are first: they use bonds."""
+        """Return the bonds and VLANs whose definition changed or was removed. VLANs come first: they use bonds."""
         paths = [path for path in self.files if path.endswith(".netdev")]
         names = {os.path.basename(path).removeprefix("05-cluster-").removesuffix(".netdev") for path in paths}
         vlans = [row["name"] for row in self.rows if row["kind"] == "vlan"]
@@ -51,7 +54,7 @@ class Change:
     def apply_commands(self, missing):
         """Yield the commands that apply the change.
 
-        missing: interfaces that have the right configuration file but not the right state.
+        `missing` lists the interfaces that have the right configuration file but not the right state.
         """
         existing = [name for name in self.devices() if os.path.exists(os.path.join(interfaces.SYS, name))]
         for name, manager in sorted(self.managers.items()):
@@ -69,7 +72,7 @@ class Change:
             yield from (f"networkctl reconfigure {name}" for name in missing)
 
     def rollback_commands(self):
-        """Yield the commands that restore the previous state of the interfaces. The files are restored before."""
+        """Yield the commands that restore the previous state of the interfaces, after the files were restored."""
         addresses = interfaces.addresses()
         yield from (f"ip link delete {name} || true" for name in self.devices())
         yield (

@@ -13,12 +13,15 @@ FOLDER = "/run/cluster/previous"
 
 
 def place(kind, path):
-    """Return where a file is kept. kind: replaced, or created for a file that did not exist before."""
+    """Return the path at which the previous version of a file is kept.
+
+    `kind` is "replaced", or "created" for a file that did not exist before.
+    """
     return os.path.join(FOLDER, kind, path.lstrip("/"))
 
 
 def keep(paths):
-    """Keep the current versions of files before they change. An older version that is still kept remains."""
+    """Keep the current versions of files before they change. An older kept version is not overwritten."""
     os.makedirs(os.path.dirname(FOLDER), mode=0o755, exist_ok=True)
     os.makedirs(FOLDER, mode=0o700, exist_ok=True)
     for path in paths:
@@ -51,7 +54,7 @@ def forget(paths):
 
 
 def restore(paths):
-    """Restore the previous versions. Return the versions that they replace, for `write`."""
+    """Restore the previous versions. Return the versions that they replace, in the form that `write` accepts."""
     current = {path: read(path) for path in paths}
     write({path: read(place("replaced", path)) for path in paths})
     return current

@@ -20,7 +20,7 @@ class RecoveryAccount:
     def ensure(self, is_member):
         """Create the account and let this node use it. Return whether anything had to change.
 
-        is_member: whether the node is in the group.
+        `is_member` says whether the node is in the group.
         """
         created = self.create(is_member)
         configured = self.configure_recovery()

@@ -19,7 +19,9 @@ DATA = (
 def remaining(initial, changes):
     """Yield one sentence for each kind of data or setting that stays, with the reason.
 
-    initial: the state of the node before the cluster, None if it was not recorded. changes: the ledger.
+    Args:
+        initial: The state of the node before the cluster changed it; None if it was not recorded.
+        changes: The node's ledger, which lists the changes that the cluster made.
     """
     for path, what in DATA:
         if os.path.isdir(path) and os.listdir(path):

@@ -10,7 +10,7 @@ import time
 def locked(path):
     """Hold an exclusive lock, so that a run and a rollback timer never work at the same time.
 
-    path: the lock file, in a directory that only root can enter.
+    `path` is the lock file. Its directory is created so that only root can enter it.
     """
     os.makedirs(os.path.dirname(path), mode=0o700, exist_ok=True)
     with open(path, "w", encoding="utf-8") as handle:

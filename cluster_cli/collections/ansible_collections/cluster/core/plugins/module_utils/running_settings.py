@@ -7,7 +7,8 @@ from ansible_collections.cluster.core.plugins.module_utils.systemctl import SHOW
 
 RECORDS = "/run/cluster/settings"
 UNITS = {"K": 2**10, "M": 2**20, "G": 2**30, "T": 2**40}
-LINES = "my_cnf"  # additional lines of the user, recorded as a setting of this name; they always need a restart
+# The user's additional lines are recorded as a setting with this name. A change of them always needs a restart.
+LINES = "my_cnf"
 ARGUMENTS = {
     "settings": {"type": "dict", "required": True},
     "my_cnf": {"type": "str", "default": ""},

@@ -10,9 +10,12 @@ COMMANDS = os.path.join(ledger.FOLDER, "health.json")  # the last health command
 
 
 class Health:
-    """The health of a service. command: succeeds if it is healthy; parts: prints the states of its parts.
+    """The health of a service.
 
-    seconds: how long the service may need to become healthy.
+    Attributes:
+        command: A shell command that succeeds if the service is healthy.
+        parts: A shell command that prints the state of each part of the service, such as a backend server.
+        seconds: How long the service may need to become healthy.
     """
 
     def __init__(self, module, command, parts, seconds):
@@ -21,7 +24,7 @@ class Health:
     def wait(self, working, seconds=None):
         """Wait until the service is healthy. Return what is wrong if the time expires; otherwise an empty text.
 
-        working: the parts that worked before the change.
+        `working` has the parts that worked before the change.
         """
         deadline = time.monotonic() + (self.seconds if seconds is None else seconds)
         while True:
@@ -50,10 +53,10 @@ class Health:
 
 
 def lost_group(working, states, expired):
-    """Return what is wrong if no part of a group is up, although one of them worked before; otherwise ''.
+    """Return what is wrong if no part of a group is up, although one of them worked before; otherwise "".
 
-    A group with new parts only is ignored: the next stages may set them up. expired: accept parts that are still
-    starting, because their first check comes later.
+    A group that has only new parts is ignored, because later stages may set them up. If the time to wait has
+    `expired`, parts that are still starting are accepted, because their first health check comes later.
     """
     groups = {}
     for part, state in states.items():

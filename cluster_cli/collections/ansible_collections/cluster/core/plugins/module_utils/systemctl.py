@@ -2,8 +2,8 @@
 
 import datetime
 
-# The beginning of the last start, after which a service reads its configuration. ActiveEnterTimestamp is the end,
-# which is minutes later if a database recovers.
+# The systemd property for the beginning of a unit's last start, after which the service reads its configuration.
+# ActiveEnterTimestamp is not used: it is the end of the start, which is minutes later if a database recovers.
 STARTED = "InactiveExitTimestamp"
 SHOW = ("systemctl", "show", "--timestamp=us+utc")
 
@@ -15,9 +15,9 @@ def systemctl(module, *words):
 
 
 def start_time(shown):
-    """Return when a unit began to start, in seconds; 0 if it never did.
+    """Return when a unit began to start, in seconds since the epoch; 0 if it never did.
 
-    shown: the value of STARTED, such as "Mon 2027-01-04 10:11:12.123456 UTC".
+    `shown` is the value of the property STARTED, for example "Mon 2027-01-04 10:11:12.123456 UTC".
     """
     words = shown.split()
     if len(words) < 4:

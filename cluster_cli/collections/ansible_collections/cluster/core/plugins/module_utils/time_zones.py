@@ -49,8 +49,8 @@ class TimeZones:
     def set_zone(self):
         """Set the time zone of the running server.
 
-        A replica may first have to receive the tables, so this is tried for some seconds. If it fails, the
-        configuration sets the time zone at the next start.
+        A replica may first have to receive the tables, so this is retried for REPLICA_SECONDS. If it still fails,
+        the configuration sets the time zone at the next start.
         """
         deadline = time.monotonic() + REPLICA_SECONDS
         while not self.server.query(f"SET GLOBAL time_zone = '{self.zone}'")[0] and time.monotonic() < deadline:

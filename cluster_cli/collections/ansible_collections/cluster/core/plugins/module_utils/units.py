@@ -1,6 +1,7 @@
 """Restore the systemd units of a node when the cluster is removed from it.
 
-Units that the cluster installed are stopped. Units that ran before the cluster came are enabled and started again.
+Units that the cluster installed are stopped. Units that ran before the cluster was installed are enabled and
+started again.
 """
 
 import os
@@ -20,7 +21,7 @@ UPGRADE = "apt-daily-upgrade.service"  # this job must not be interrupted
 UNIT_FILE = rf"{FOLDER}/[^/]+\.(service|socket|timer|path|target)"
 # A unit file, or a drop-in file of a unit that another package may have installed.
 UNIT_OR_DROP_IN = rf"{FOLDER}/([^/]+\.(?:service|socket|timer|path))(?:\.d/.*)?$"
-# Services of the node itself. All others could disturb a cluster that goes on without this node.
+# Services of the operating system. All other services could disturb a cluster that continues without this node.
 OF_SYSTEM = r"(systemd-.+|apt-daily.*|auditd|chrony|cron|nftables|ntp|ntpsec|rsyslog|sshd?)\.\w+"
 VERBS = {"enabled": "enable", "disabled": "disable", "masked": "mask"}
 
@@ -33,9 +34,12 @@ def full_name(name):
 class Units:
     """The units that the cluster changed. The module `undo` calls the methods in the right order.
 
-    changes: the ledger, which records what the cluster changed on this node. initial: the state of the node before
-    that; None if an older version did not record it. stopped: units that were stopped to free their ports.
-    restart_previous: whether services for clients start again, not only those of the system.
+    Args:
+        module: The Ansible module.
+        changes: The ledger, which records what the cluster changed on this node.
+        initial: The state of the node before these changes; None if an older version did not record it.
+        stopped: The units that were stopped to free their ports.
+        restart_previous: Whether services for clients start again too. If false, only those of the system do.
     """
 
     def __init__(self, module, changes, initial, stopped, restart_previous=True):
@@ -49,7 +53,7 @@ class Units:
     def stop_and_clean(self):
         """Stop the units that the cluster started or installed. Disable the installed ones.
 
-        Directories that these use below /var/lib are deleted.
+        The state directories of the installed units below /var/lib are deleted.
         """
         for name in [*self.started, *self.installed]:
             if self.exists(name):
@@ -106,7 +110,7 @@ class Units:
         return running, failed
 
     def disable(self, name):
-        """Prevent that a unit starts at the next boot. Return a message if it ran before the cluster."""
+        """Prevent a unit from starting at the next boot. Return a message if it ran before the cluster."""
         systemctl(self.module, "disable", name)
         text = f"{name} ran before the cluster, and stays stopped: it could disturb the other nodes"
         return [text] if self.ran_before(name) else []

@@ -15,9 +15,9 @@ LEFT_BY_PURGE = {
 
 
 def remove(module, changes):
-    """Remove the files that are not in the ledger. Call this after its files and packages have been removed.
+    """Remove the files that the ledger `changes` does not list.
 
-    changes: the ledger.
+    Call this after the files and packages in the ledger have been removed.
     """
     for folder in PYTHON_FOLDERS:
         for cache in glob.glob(f"{folder}/**/__pycache__", recursive=True):

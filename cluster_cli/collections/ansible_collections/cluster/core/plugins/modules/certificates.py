@@ -25,14 +25,14 @@ options:
     elements: dict
     required: true
     suboptions:
-      name: {description: 'Name of its directory in C(/etc/cluster/certificates).', type: str, required: true}
+      name: {description: 'Directory name below C(/etc/cluster/certificates).', type: str, required: true}
       names: {description: DNS names in the certificate., type: list, elements: str, default: []}
       addresses: {description: IP addresses in the certificate., type: list, elements: str, default: []}
       usage: {description: Extended key usage., type: str, choices: [server, client, both], default: server}
       group: {description: Group that may read the private key., type: str, default: root}
       combined: {description: 'Also write chain and key to one file.', type: bool, default: false}
       source:
-        description: The cluster's authority, files on the controller, or an ACME service.
+        description: Whether the certificate comes from the cluster's authority, from files, or from ACME.
         type: str
         choices: [authority, files, acme]
         default: authority
@@ -54,7 +54,7 @@ options:
     elements: dict
     default: []
     suboptions:
-      name: {description: Name of its directory., type: str, required: true}
+      name: {description: Name of the directory of the certificate., type: str, required: true}
       certificate: {description: The certificate chain as PEM., type: str, required: true}
       key: {description: 'The private key, if it was not created on the node.', type: str}
   authority: {description: The certificate of the authority. For the action plugin., type: str, default: ''}
@@ -190,7 +190,7 @@ def matching_key(module, given):
     """Return the private key of a new certificate. Fail if the certificate does not belong to it."""
     key = given["key"] or read(FRESH_KEY % given["name"])
     if public_key_of(key) != certified_key(given["certificate"]):
-        module.fail_json(msg=f"no certificate was changed: that of {given['name']} does not belong to its key")
+        module.fail_json(msg=f"no certificate was changed: certificate {given['name']} does not belong to its key")
     return key
 
 
@@ -204,7 +204,7 @@ def install_all(module, wanted):
 
 
 def install(item, certificate, key, group):
-    """Replace all files of a certificate. group: ID of the group that may read the key."""
+    """Replace all files of a certificate. `group` is the ID of the group that may read the key."""
     folder, fresh = os.path.join(FOLDER, item["name"]), FRESH_KEY % item["name"]
     folders.create(folder)
     texts = {"key.pem": key, "cert.pem": certificate}

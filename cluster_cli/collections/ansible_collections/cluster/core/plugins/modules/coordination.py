@@ -11,7 +11,7 @@ module: coordination
 short_description: Let a node vote in a cluster of etcd or ZooKeeper
 description:
   - A node with data continues. Nodes without data join the running cluster as new members, one at a time.
-  - Members that are no longer in C(members) are replaced, or removed when all others vote.
+  - Members that are no longer in C(members) are replaced, or removed once all other members vote.
   - A new cluster starts only if all nodes answered, and none has data.
   - Creates and corrects the accounts in the settings of the role.
   - The action plugin of the same name compares the nodes. This module runs one step on one node.

@@ -32,10 +32,10 @@ options:
     elements: dict
     default: []
     suboptions:
-      name: {description: Name of its counter., type: str}
-      who: {description: The service that listens there., type: str}
+      name: {description: Name of the nftables counter of the rule., type: str}
+      who: {description: The service that listens on the port., type: str}
       protocol: {description: 'tcp, udp or vrrp.', type: str}
-      port: {description: Port., type: int}
+      port: {description: Destination port., type: int}
       addresses: {description: 'Destination addresses; all if empty.', type: list, elements: str}
       sources: {description: Networks that may connect., type: list, elements: str}
       limited: {description: Whether the number of new connections per source is limited., type: bool}
@@ -46,7 +46,7 @@ options:
     choices: [look, load, confirm, remove]
     default: look
   token: {description: 'For C(step=confirm), the token that C(step=load) returned.', type: str, default: ''}
-  caller: {description: Ignored. Other modules with a rollback need it., type: str, default: ''}
+  caller: {description: Not used here. The action plugin always passes it., type: str, default: ''}
 author: the cluster maintainers
 """
 
@@ -81,8 +81,8 @@ RULES = "/etc/cluster/firewall.nft"
 SERVICE = "cluster-firewall"
 UNIT = f"/etc/systemd/system/{SERVICE}.service"
 BOOT_LINK = f"/etc/systemd/system/sysinit.target.wants/{SERVICE}.service"
-# Debian's nftables.service deletes all tables when it starts, reloads and stops. The drop-in loads the
-# cluster's table again. Do not change the text without need: every node would load its rules again.
+# Debian's nftables.service deletes all tables when it starts, reloads and stops. The drop-in loads the cluster's
+# table again. Avoid changing the text of the drop-in, because every node would then load its rules again.
 DROP_IN = "/etc/systemd/system/nftables.service.d/50-cluster.conf"
 DROP_IN_TEXT = f"""# Written by cluster (role firewall): this unit flushes every table, ours comes back after it.
 [Service]
@@ -123,7 +123,7 @@ def needed_action(module):
     if on_disk != wanted or not module.get_bin_path("nft"):
         return "load", difference(RULES, on_disk, wanted)
     before, after = firewall_rollback.loaded_table(module), as_listed(module, wanted)
-    if before != after or not after:  # empty: nft rejects the text, and `load` reports its error
+    if before != after or not after:  # `after` is empty if nft rejects the text; `load` then reports the error
         return "load", difference("loaded firewall rules", before, after)
     diff = unit_difference(module)
     if firewall_rollback.active_token():
@@ -190,7 +190,7 @@ def require_access(module):
 
 
 def remedy(rules, caller):
-    """Return how the control machine gets access."""
+    """Return advice on how to give the control machine access."""
     source, source_port, _, port = caller.split()
     network = ipaddress.ip_network(parse_address(source))
     of_port = [rule for rule in rules if rule["protocol"] == "tcp" and rule["port"] == int(port)]
@@ -210,7 +210,8 @@ def load(module):
         text_files.write(DRAFT, module.params["content"])
         rc, out, err = module.run_command(["nft", "-c", "-f", DRAFT])
         if rc != 0:
-            words = (err or out).strip()  # with the path of the draft, which stays there
+            # The error names the draft file, which is kept so that the user can read it.
+            words = (err or out).strip()
             module.fail_json(msg=f"{RULES} was not replaced, because nft rejected the new rules: {words}")
         ledger.add("tables", [" ".join(firewall_rollback.TABLE)])
         token = firewall_rollback.start(module, module.params["rollback"])

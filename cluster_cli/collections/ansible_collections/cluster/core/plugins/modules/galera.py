@@ -62,7 +62,7 @@ aside: {description: Path of the renamed old data; empty if there is none., type
 STEPS = ["look", "begin", "join", "wait", "stop", "kill", "disable_galera"]
 UNIT = "mariadb"
 CLIENT = ["mariadb", "--no-defaults", "--skip-ssl", "--connect-timeout=3"]
-RESTARTS = 3  # automatic restarts of a joining server until joining has failed
+RESTARTS = 3  # number of automatic restarts of a joining server after which joining counts as failed
 STATE_PROGRAM = "/usr/local/lib/cluster/galera-look"
 STATE = f"{DATA}/grastate.dat"
 VIEW = f"{DATA}/gvwstate.dat"  # the last known members, for which the server would wait
@@ -104,7 +104,7 @@ class Node:
     def start(self, begin):
         """Start the server. Return whether it has all data in time.
 
-        begin: start a new group instead of joining one.
+        With `begin`, the server starts a new group instead of joining one.
         """
         if os.path.exists(GALERA_OFF):
             os.unlink(GALERA_OFF)
@@ -154,7 +154,7 @@ class Node:
                 handle.write(re.sub(r"safe_to_bootstrap: *\d", "safe_to_bootstrap: 1", text))
 
     def create_data_directory(self, filled):
-        """Create the data directory if it does not exist. filled: also create the system tables."""
+        """Create the data directory if it does not exist. With `filled`, also create the system tables."""
         if not os.path.isdir(DATA):
             os.mkdir(DATA, 0o755)
             shutil.chown(DATA, "mysql", "mysql")

@@ -21,7 +21,8 @@ description:
     The action plugin of the same name compares the nodes.
   - A stopped server is started. A server with an outdated configuration is restarted, but only if it is in no
     group. Members of the group are not changed.
-  - The systemd unit C(join) joins the group, now and after each start of the server. This module waits for it.
+  - The systemd unit named in C(join) joins the group, now and after each start of the server.
+    This module waits for that unit.
   - Passwords are passed to the client over standard input.
 options:
   members: {description: 'The data nodes, in a fixed order.', type: list, elements: str, required: true}
@@ -186,8 +187,8 @@ class Node:
     def begin(self):
         """Start the group on this node. The action plugin has compared all nodes before.
 
-        Clients can connect only when the group is ready. In MySQL 9.7.4, commits during the first view change
-        never returned.
+        Clients are kept out (offline_mode) until the group is ready, because in MySQL 9.7.4, commits during the
+        group's first view change never returned.
         """
         self.leave()
         self.discard_own_transactions()
@@ -229,8 +230,9 @@ class Node:
     def add_purged_transactions(self):
         """Add purged transactions to the GTID set of a node whose data is older than the group.
 
-        Rows that were written without GTIDs belong to no transaction. Without this addition, a joining node would
-        seem to lack nothing and would never receive them. With it, the node receives a full copy.
+        Rows that were written without GTIDs belong to no transaction, so a joining node would seem to lack nothing
+        and would never receive them. With the added transactions, which are in no binary log, a joining node
+        receives a full copy instead.
         """
         has, data_uuid = (
             self.transactions(),

@@ -39,7 +39,7 @@ options:
       owner: {description: Owner., type: str, default: root}
       group: {description: Group., type: str, default: root}
       mode: {description: Mode as an octal string., type: str, default: '0644'}
-      validate: {description: 'Command that checks the file, %s is its temporary path.', type: str}
+      validate: {description: 'Command that checks the file. C(%s) stands for its temporary path.', type: str}
       state:
         description:
           - Whether the file exists.
@@ -76,7 +76,8 @@ paths:
   returned: always
 """
 
-PYTHON = "python3 -m py_compile %s"  # compiled in this process, because a new one takes 50 ms per file
+# This check runs inside the module, because a new process takes 50 ms per file.
+PYTHON = "python3 -m py_compile %s"
 FILE_OPTIONS = {
     "path": {"type": "path", "required": True},
     "content": {"type": "str", "default": ""},

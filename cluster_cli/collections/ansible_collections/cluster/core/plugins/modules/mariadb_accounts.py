@@ -47,7 +47,7 @@ statements: {description: Executed statements without passwords., type: list, el
 
 
 SOCKET = "/run/mysqld/mysqld.sock"
-REPLICA_SECONDS = 60  # a restarted replica needs less
+REPLICA_SECONDS = 60  # how long to wait for a replica to acknowledge; a restarted replica needs less
 REPLICATE = "REPLICATION SLAVE"
 REPLICATION_ACCOUNT = {"name": "cluster_replication", "schemas": [], "rights": REPLICATE}
 MONITORING_PRIVILEGES = ("BINLOG MONITOR", "PROCESS", "SLAVE MONITOR")  # the state of the server, but no data
@@ -96,7 +96,7 @@ def authentication_clause(hashes):
 def accepts_only(created, passwords):
     """Return whether an account requires TLS, is not locked, and accepts exactly these passwords.
 
-    created: the output of SHOW CREATE USER.
+    `created` is the output of SHOW CREATE USER.
     """
     hashes = set(re.findall(r"\*[0-9A-F]{40}", created))
     return (

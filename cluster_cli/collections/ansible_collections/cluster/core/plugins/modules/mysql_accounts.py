@@ -46,7 +46,7 @@ HEALTH_CHECK_TABLES = (
     "replication_connection_status",
     "replication_group_members",
 )
-# The state of the server, but no data of applications.
+# Monitoring can read the state of the server, but no data of applications.
 MONITORING_PRIVILEGES = [(("PROCESS", "REPLICATION CLIENT"), "*.*"), (("SELECT",), "`performance_schema`.*")]
 # The system account of the server, for backups and copies. It can read all data files anyway.
 BACKUP_ACCOUNT = "mysql"
@@ -86,7 +86,7 @@ def account_statements(server, accounts, account):
 
 
 def system_account_statements(server, accounts, name, wanted):
-    """Yield the statements that create a system account and grant these privileges. Others are not revoked."""
+    """Yield the statements that create a system account and grant these privileges. No privilege is revoked."""
     account_name, is_new = f"`{name}`@`localhost`", (name, "localhost") not in accounts
     if is_new:
         yield f"CREATE USER {account_name} IDENTIFIED WITH auth_socket"

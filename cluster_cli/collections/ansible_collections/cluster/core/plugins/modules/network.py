@@ -19,7 +19,8 @@ DOCUMENTATION = r"""
 module: network
 short_description: Configure network interfaces, and roll back if the control machine loses access
 description:
-  - Writes configuration files of systemd-networkd for these interfaces and applies them. Others are not changed.
+  - Writes configuration files of systemd-networkd for these interfaces and applies them.
+    Other interfaces are not changed.
   - Fails before any change if an interface does not exist, if another program manages it and C(take_over) is
     false, or if the node would lose the address that the control machine connects to.
   - A timer on the node restores the previous configuration unless the control machine opens a new connection. The
@@ -31,10 +32,10 @@ options:
     elements: dict
     required: true
     suboptions:
-      name: {description: Its name., type: str, required: true}
+      name: {description: Name of the interface., type: str, required: true}
       kind: {description: 'physical, bond or vlan.', type: str, required: true}
       addresses: {description: Addresses with prefix length., type: list, elements: str, required: true}
-      dhcp: {description: Whether it gets an address from a DHCP server., type: bool, required: true}
+      dhcp: {description: Whether the interface gets an address by DHCP., type: bool, required: true}
       routes:
         description: Static routes over the interface.
         type: list
@@ -103,7 +104,7 @@ ROW_OPTIONS = {
     },
 }
 UNMANAGED = "/etc/NetworkManager/conf.d/90-cluster.conf"
-SETTLE_SECONDS = 30  # for LACP and DHCP
+SETTLE_SECONDS = 30  # how long new interfaces may take to come up, for example with LACP or DHCP
 WHERE_CONFIGURED = {
     "ifupdown": "see /etc/network/interfaces",
     "NetworkManager": "see: nmcli device",
@@ -189,7 +190,7 @@ def wrong_interfaces(module):
 
 
 def routes(row):
-    """Return the routes of an interface as (network, router). Like in ip(8), one address has no prefix length."""
+    """Return the routes of an interface as (network, router). As in ip(8), a host route has no `/32`."""
     return [(route["to"].removesuffix("/32"), route["via"]) for route in row["routes"]]
 
 

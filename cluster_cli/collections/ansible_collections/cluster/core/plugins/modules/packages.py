@@ -1,5 +1,8 @@
 #!/usr/bin/python
-"""Record installed and removed packages in the ledger. The action plugin of the same name installs packages."""
+"""Record installed and removed packages in the node's ledger, the list of changes that can be undone.
+
+The action plugin of the same name installs the packages.
+"""
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cluster.core.plugins.module_utils import ledger
@@ -43,7 +46,11 @@ versions:
 
 
 def main():
-    """Record the packages. The action plugin calls this before an installation, without packages, and after it."""
+    """Record the packages.
+
+    The action plugin calls this twice: before an installation without any packages, which records the initial
+    state of the node, and after the installation.
+    """
     module = AnsibleModule(
         argument_spec={
             "name": {"type": "list", "elements": "str", "required": True},

@@ -10,7 +10,8 @@ DOCUMENTATION = r"""
 module: redis
 short_description: Write the first configuration of Redis or Valkey, and of Sentinel
 description:
-  - A new node follows the current primary, which the Sentinels report. If all nodes are new, one of them begins.
+  - A new node follows the current primary, which the Sentinels report. If all nodes are new, one of them becomes
+    the primary.
   - Existing configurations are not changed, because the server and Sentinel rewrite them after a failover.
   - The action plugin of the same name compares the nodes. This module runs one step on one node.
 options:

@@ -38,7 +38,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 answer: {description: Result of the step., type: dict, returned: success}
-refused: {description: Whether the step certainly did not succeed., type: bool, returned: failure}
+refused: {description: Whether the step is known not to have succeeded., type: bool, returned: failure}
 primary: {description: The node that takes writes., type: str, returned: by the action plugin}
 delays: {description: Whether this node's delay has to be set again., type: bool, returned: by the action plugin}
 """

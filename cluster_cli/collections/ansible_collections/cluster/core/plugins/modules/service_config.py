@@ -32,8 +32,9 @@ options:
     default: []
   restart_existing:
     description:
-      - Whether C(restart_config) also restarts a service that ran before the cluster configured it. Otherwise, its
-        first change is a reload, which interrupts no client, and it uses these files from its next start on.
+      - Whether C(restart_config) also restarts a service that ran before the cluster configured it. If false, the
+        first change of such a service is only a reload, which interrupts no client. The service then uses the
+        files in C(restart_config) from its next start on.
     type: bool
     default: true
   check: {description: Shell command that checks the configuration., type: str}
@@ -41,8 +42,8 @@ options:
   healthy: {description: Health command. It is repeated until it succeeds or the timeout expires., type: str}
   parts:
     description:
-      - Shell command that prints a line for each part of the service, such as C(up servers of shop/web1). The
-        states are up, down and starting.
+      - Shell command that prints a line for each part of the service, in the format C(STATE GROUP/NAME); for
+        example, C(up servers of shop/web1). The states are C(up), C(down) and C(starting).
       - The change fails if no part of a group is up, although one of them was up before.
     type: str
   timeout: {description: Seconds until the health command must succeed., type: int, default: 10}
@@ -65,14 +66,14 @@ options:
   in_use:
     description:
       - Shell command that succeeds if clients use this node now, for example because it holds a virtual address.
-      - Such a node is changed after the others. The command may print a number. The node with the highest one
-        is last.
+      - Such a node is changed after the others. The command may print a number that says how much clients use the
+        node. The node with the highest number is changed last.
     type: str
     aliases: [carries]
   keep_running_if:
     description:
       - Shell command that succeeds if the service must not be restarted now, for example because it is a primary.
-      - Then a needed restart is omitted, and C(restart_omitted) is true. Move the role of the node to another one,
+      - If it succeeds, a needed restart is omitted, and C(restart_omitted) is true. Let another node take over,
         then run the task again.
     type: str
   look: {description: Only return the action that is needed. For the action plugin., type: bool, default: false}
@@ -112,9 +113,9 @@ restart_omitted:
 RECORDS = "/run/cluster/applied"
 UNITS = "/etc/systemd/system/"
 INTERRUPTING = ("reload", "restart")
-BEFORE_SECONDS = 2  # a healthy service answers in this time
+BEFORE_SECONDS = 2  # time limit of the health check before a change; a healthy service answers within it
 OLD_PROCESS_SECONDS = 1  # after a reload, processes with the previous configuration may still answer for a moment
-WITHOUT_SYSV = {"SYSTEMCTL_SKIP_SYSV": "1"}  # links in /etc/rc?.d, which cost two more daemon-reloads
+WITHOUT_SYSV = {"SYSTEMCTL_SKIP_SYSV": "1"}  # skips the links in /etc/rc?.d, which cost two more daemon-reloads
 PROPERTIES = (
     "ActiveState",
     STARTED,
@@ -145,7 +146,7 @@ class Service:
         return self.state.get("ActiveState") in ("active", "reloading")
 
     def checksums(self):
-        """Return the checksums of both lists of files."""
+        """Return the checksums of the files in `config` and in `restart_config`."""
         return {
             "config": checksum(self.params["config"]),
             "restart": checksum(self.params["restart_config"]),
@@ -169,7 +170,7 @@ class Service:
         os.rename(self.record_path + ".new", self.record_path)
 
     def outdated(self):
-        """Return which lists have files that the service has not read yet: config, restart or both.
+        """Return which lists have files that the service has not read yet: "config", "restart", or both.
 
         A file that changed after the last start or reload is outdated even if its checksum is the recorded one,
         because the service may have read another version in between. Without a record, for example after a reboot,
@@ -308,9 +309,15 @@ class Service:
         return health.wait(working)
 
     def undo(self, action, last, problem_before, working):
-        """Run the service with its previous configuration. Return in words what was done; empty for nothing.
+        """Run the service with its previous configuration.
 
-        last: its health according to that configuration; problem_before: what was wrong before the change.
+        Return a sentence about the result, or "" if nothing changed.
+
+        Args:
+            action: The action that failed, "reload" or "restart".
+            last: The health check of the previous configuration.
+            problem_before: What was wrong with the service before the change; empty if it was healthy.
+            working: The parts of the service that were up before the change.
         """
         changed = self.changed_files()
         names = f"The change of {', '.join(changed)}"
@@ -341,7 +348,7 @@ class Service:
         return [*self.params["config"], *self.params["restart_config"], *self.params["helpers"]]
 
     def restore_files(self):
-        """Restore the previous files, unless the checker rejects them. Return its errors."""
+        """Restore the previous files, unless the checker rejects them. Return the checker's errors."""
         changed = self.changed_files()
         new = previous_files.restore(changed)
         if changed and (rejection := self.rejection()):

@@ -30,7 +30,7 @@ options:
   name: {description: Name of the database., type: str, required: true}
   members: {description: 'The data nodes, in a fixed order.', type: list, elements: str, required: true}
   content: {description: The new text of C(config)., type: str, required: true}
-  validate: {description: Command that checks the text in the file %s., type: str, required: true}
+  validate: {description: Command that checks the new text. C(%s) stands for its file., type: str, required: true}
   healthy:
     description: Shell command that succeeds when the server takes part in the database.
     type: str
@@ -132,7 +132,7 @@ class Trial:
     def run(self):
         """Apply the new settings. Return whether that needed a restart.
 
-        Module `server_settings` reports the variables that change without one.
+        The module `server_settings` reports the variables that change without a restart.
         """
         before, now = options(text_files.read(self.params["config"])), options(self.params["content"])
         changed = self.server.apply(difference(before, now))
@@ -177,11 +177,11 @@ class Trial:
 
 
 def failure_message(unit, changed, why, runs):
-    """Return the message about a server that does not work with its new settings. changed: their names."""
+    """Return the message about a server that does not work with the new settings named in `changed`."""
     now = "and the server runs again" if runs else "but the server is not healthy yet"
     return (
         f"{unit} does not work with the new {', '.join(sorted(changed))}: {why or 'it logged no error'}. "
-        f"The previous ones were restored, {now}. No other node was changed. "
+        f"The previous settings were restored, {now}. No other node was changed. "
         "Next: correct `settings` or `my_cnf` in the topology, then: cluster up"
     )
 

@@ -1,5 +1,5 @@
 #!/usr/bin/python
-"""Undo the changes that are recorded in the ledger of a node."""
+"""Undo the changes that are recorded in a node's ledger, the list of all changes that the cluster made."""
 
 import json
 import os
@@ -31,8 +31,9 @@ description:
 options:
   restart_previous:
     description:
-      - Whether services for clients that ran before the cluster start again. They must not if the other nodes
-        continue. An old keepalived would claim the virtual IP, and an old database server has old data.
+      - Whether services for clients that ran before the cluster start again. Set it to false if the other nodes of
+        the cluster keep running, because an old keepalived would claim the virtual IP, and an old database server
+        has old data.
     type: bool
     default: true
 author: the cluster maintainers
@@ -60,24 +61,27 @@ left:
   returned: changed
 """
 
-# An administrator may have answered yes earlier. Then purging the package would delete the databases.
+# The debconf answer that keeps the databases. An administrator may have answered "yes" earlier, and purging the
+# package would then delete them.
 KEEP_DATA = "mariadb-server mariadb-server/postrm_remove_databases boolean false\n"
 APT = ["apt-get", "-yq", "-o", "DPkg::Lock::Timeout=120"]
 QUIET = {"DEBIAN_FRONTEND": "noninteractive"}
-OPERATOR_COMMENT = "cluster operator"  # of accounts that cluster_node/access/accounts.py created
+# The comment (GECOS) of accounts that cluster_node/access/accounts.py created.
+OPERATOR_COMMENT = "cluster operator"
 
 
 def run(module, command, data=None):
-    """Run a program. Fail if it fails. data: its standard input."""
+    """Run a program with `data` as its standard input. Fail the task if the program fails."""
     rc, out, err = module.run_command(command, environ_update=QUIET, data=data)
     if rc != 0:
         module.fail_json(msg=f"{' '.join(command)} failed: {(err or out).strip()}")
 
 
 def lock_operators(module):
-    """Lock the accounts of operators that the cluster created. They are kept because of their files.
+    """Lock the accounts of operators that the cluster created. They are not deleted, because they own files.
 
-    The cluster's SSH configuration ignores ~/.ssh/authorized_keys. Without it, keys in that file would work again.
+    The cluster's SSH configuration ignores ~/.ssh/authorized_keys. Once that configuration is removed, keys in
+    that file would work again for an account that is not locked.
     """
     for account in pwd.getpwall():
         if account.pw_gecos.partition(",")[0] == OPERATOR_COMMENT:
@@ -143,7 +147,7 @@ def restore_modes(changes):
 
 
 def restore_names(initial):
-    """Restore the host name and time zone. See `initial_state.localtime` for its values."""
+    """Restore the host name and time zone. `initial_state.localtime` describes the recorded time zone."""
     socket.sethostname(initial["hostname"])
     if initial["localtime"] is not None and os.path.islink("/etc/localtime"):
         os.unlink("/etc/localtime")
@@ -176,9 +180,10 @@ def undo(module, changes):
 
 
 def restore_services(module, units, changes):
-    """Purge and reinstall packages, and restore the services from before the cluster. Return the same as `undo`.
+    """Purge and reinstall packages, and restore the services from before the cluster.
 
-    Without a record of the initial state, services start after the purge, when those of purged packages are gone.
+    Return the units that run again, and a message for everything that stays. Without a record of the initial
+    state, services are started only after the purge, when the services of purged packages are gone.
     """
     before_purge, after_purge = (units.changed, []) if units.initial else ([], units.changed)
     restarted, kept = units.restore(before_purge)

@@ -1,4 +1,4 @@
-"""Decide whether the nodes of a coordination service start a new cluster. Pure."""
+"""Decide whether the nodes of a coordination service start a new cluster. These are pure functions."""
 
 from __future__ import annotations
 
@@ -9,8 +9,11 @@ from typing import NamedTuple
 class NodeState(NamedTuple):
     """The state of a node.
 
-    holds: whether it has the data of a member. votes: whether it works as a member of a cluster with a majority.
-    cluster: whether it finds such a cluster. former: whether the cluster has members that are not in the topology.
+    Attributes:
+        holds: Whether it has the data of a member.
+        votes: Whether it works as a member of a cluster that has a majority.
+        cluster: Whether it can reach a cluster that has a majority.
+        former: Whether that cluster has members that are no longer in the topology.
     """
 
     holds: bool = False
@@ -24,9 +27,9 @@ class UnknownStateError(Exception):
 
 
 def is_new(states: Mapping[str, NodeState], members: Sequence[str]) -> bool:
-    """Return whether all nodes are empty, so that they start a new cluster. states: of the nodes that answered.
+    """Return whether all nodes are empty, so that they start a new cluster.
 
-    Raises UnknownStateError.
+    `states` has the nodes that answered. Raises UnknownStateError if these are empty and another node is missing.
     """
     if any(state.cluster or state.holds for state in states.values()):
         return False

@@ -11,10 +11,14 @@ class UnknownPrimaryError(Exception):
 
 
 def first_primary(states: Mapping[str, Mapping[str, Any]], servers: Mapping[str, str]) -> str:
-    """Return the address of the primary. states: the answers of nodes, by name; servers: addresses by name.
+    """Return the address of the primary.
 
-    It is the one that Sentinels report, or a server that has data. If all are new, any can begin.
-    Raises UnknownPrimaryError.
+    This is the primary that the Sentinels report, or else a server that has data. If all servers are new, it is
+    the first one. Raises UnknownPrimaryError if a server that did not answer may have the data.
+
+    Args:
+        states: The answer of each node, by name.
+        servers: The address of each server, by the name of its node.
     """
     for state in states.values():
         if state["primary"]:

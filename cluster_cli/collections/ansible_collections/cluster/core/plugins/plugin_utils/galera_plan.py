@@ -17,10 +17,14 @@ MOVE_DATA = "systemctl stop mariadb && mv /var/lib/mysql /var/lib/mysql.old"
 class NodeState:
     """The state of a node.
 
-    running: whether its unit is active or starting. alone: whether its server runs without Galera. status:
-    wsrep_cluster_status, empty if the server does not answer. group, seqno: UUID and position of its data;
-    NO_GROUP and -1 for a node that was never in a group. data: description of the data of a node outside the
-    group. joined: whether that data belongs to a database that cluster created.
+    Attributes:
+        running: Whether its unit is active or starting.
+        status: The value of wsrep_cluster_status; empty if the server does not answer.
+        group: The UUID of the group that its data belongs to; NO_GROUP if it was never in a group.
+        seqno: The position of its data in that group; -1 if it was never in a group.
+        alone: Whether its server runs without Galera.
+        data: A description of its data, if the node is outside the group; empty if it has none.
+        joined: Whether that data belongs to a database that `cluster` created.
     """
 
     running: bool
@@ -38,7 +42,7 @@ class NodeState:
 
     @property
     def foreign(self) -> bool:
-        """Return whether the node has data that belongs to no database of cluster."""
+        """Return whether the node has data that does not belong to a database that `cluster` created."""
         return bool(self.data) and not self.joined
 
 
@@ -46,8 +50,10 @@ class NodeState:
 class Plan:
     """Which node starts the group.
 
-    first: its name, empty if the group runs. refused: why no node may start it. unseen: the nodes that did not
-    answer, if that is the reason.
+    Attributes:
+        first: The node that starts the group; empty if the group already runs.
+        refused: Why no node may start the group; empty if one may.
+        unseen: The nodes that did not answer, if that is the reason in `refused`.
     """
 
     first: str = ""
@@ -56,7 +62,12 @@ class Plan:
 
 
 def plan(states: Mapping[str, NodeState], members: Sequence[str]) -> Plan:
-    """Return which node starts the group. members: the nodes in a fixed order. states: of those that answered."""
+    """Return which node starts the group.
+
+    Args:
+        states: The state of each node that answered.
+        members: All nodes, in a fixed order.
+    """
     if any(node.status == "Primary" for node in states.values()):
         return Plan()
     silent = [name for name in members if name not in states]
@@ -84,9 +95,9 @@ def plan(states: Mapping[str, NodeState], members: Sequence[str]) -> Plan:
 
 
 def replaces_data(name: str, states: Mapping[str, NodeState], first: str) -> bool:
-    """Return whether joining the group would replace data of this node.
+    """Return whether joining the group would replace data of the node `name`.
 
-    first: the node that starts the group, empty if there is none.
+    `first` is the node that starts the group; it is empty if no node does.
     """
     state = states[name]
     alive = (node.group for node in states.values() if node.status == "Primary")
@@ -97,7 +108,7 @@ def replaces_data(name: str, states: Mapping[str, NodeState], first: str) -> boo
 def conflict(name: str, states: Mapping[str, NodeState]) -> str:
     """Return why a node must not start or join the group, or an empty string if it may.
 
-    It must not if data that exists on only one node would be lost.
+    The node is refused if data that exists on only one node would be lost.
     """
     foreign = {other: node for other, node in states.items() if node.foreign}
     groups = {node.group for node in states.values() if not node.foreign and (node.joined or not node.new)}

@@ -18,10 +18,12 @@ MOVE_DATA = "systemctl stop mysql && mv /var/lib/mysql /var/lib/mysql.old"
 class NodeState:
     """The state of a node.
 
-    state: member_state of the node, empty if its server does not run. live: whether it sees a group with a
-    majority and a primary. has: the GTID set of its executed and received transactions. new: whether it never had
-    user data. foreign: whether it has user data but never was in this group. Such data may belong to no
-    transaction.
+    Attributes:
+        state: Its member_state; empty if its server does not run.
+        live: Whether it sees a group with a majority and a primary.
+        has: The GTID set of its executed and received transactions.
+        new: Whether it never had user data.
+        foreign: Whether it has user data but never was in this group. Such data may belong to no transaction.
     """
 
     state: str = ""
@@ -38,14 +40,24 @@ class NodeState:
 
 @dataclass(frozen=True)
 class Plan:
-    """Which node starts the group. first: its name, empty if the group runs. refused: why no node may start it."""
+    """Which node starts the group.
+
+    Attributes:
+        first: The node that starts the group; empty if the group already runs.
+        refused: Why no node may start the group; empty if one may.
+    """
 
     first: str = ""
     refused: str = ""
 
 
 def plan(states: Mapping[str, NodeState], members: Sequence[str]) -> Plan:
-    """Return which node starts the group. members: the nodes in a fixed order. states: of those that answered."""
+    """Return which node starts the group.
+
+    Args:
+        states: The state of each node that answered.
+        members: All nodes, in a fixed order.
+    """
     if any(node.live for node in states.values()):
         return Plan()
     if silent := [name for name in members if name not in states]:

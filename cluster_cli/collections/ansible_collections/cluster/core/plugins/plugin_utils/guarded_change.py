@@ -10,15 +10,17 @@ from ansible.errors import AnsibleConnectionFailure
 from ansible.plugins.action import ActionBase
 from ansible_collections.cluster.core.plugins.plugin_utils.node_messages import NodeMessages
 
-EXTRA_SECONDS = 20  # seconds after the rollback until the node counts as lost
+EXTRA_SECONDS = 20  # seconds after the rollback until a node that does not answer counts as lost
 
 
 class GuardedChange(ActionBase):  # type: ignore[misc]
     """Base class for changes that can block the control machine. One node is changed and tested before the others.
 
-    The module has the steps look (returns action: none, load or remove), load (returns token and caller), confirm
-    and remove. After `load`, the node rolls the change back unless `confirm` arrives over a new connection in
-    time.
+    The module that makes the change must have four steps. `look` returns the needed action: "none", "load" or
+    "remove". `load` applies the change, and returns `token` and `caller` (the SSH connection that was used).
+    `confirm` keeps the change. `remove` removes the configuration.
+
+    After `load`, the node rolls the change back unless `confirm` arrives over a new connection in time.
     """
 
     WHAT: ClassVar[str]  # name of the module and of the thing that it changes
@@ -71,7 +73,8 @@ class GuardedChange(ActionBase):  # type: ignore[misc]
         confirmation = {"step": "confirm", "token": loaded["token"], "caller": loaded["caller"]}
         while True:
             try:
-                # without a caller, the node is this machine and cannot become unreachable
+                # Without a caller (no SSH connection), the node is the control machine itself, and cannot become
+                # unreachable.
                 connected = not loaded["caller"] or self.connect_again(task_vars)
                 connected = connected and time.monotonic() < deadline
                 result = self._call(task_vars, **confirmation)

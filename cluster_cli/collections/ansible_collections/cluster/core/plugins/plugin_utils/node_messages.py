@@ -10,7 +10,7 @@ from typing import Any
 
 from ansible import constants
 
-ANSWER_SECONDS = 60  # a node that failed between two tasks never answers
+ANSWER_SECONDS = 60  # time limit for a node's answer, because a node that failed between two tasks never answers
 CHANGE_SECONDS = 600
 
 

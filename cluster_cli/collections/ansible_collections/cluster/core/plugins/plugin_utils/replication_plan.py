@@ -27,7 +27,14 @@ STAY, ATTACH, COPY, REFUSE = "stay", "attach", "copy", "refuse"
 
 @dataclass(frozen=True)
 class Part:
-    """The part of one replica. node: the source of a copy or of replication. why: the reason if it is refused."""
+    """What one replica does.
+
+    Attributes:
+        kind: STAY to keep replicating, ATTACH to start replicating, COPY to receive all data first, or REFUSE to
+            leave the node unchanged and fail.
+        node: The node from which it replicates or receives the copy.
+        why: The reason, if `kind` is REFUSE.
+    """
 
     kind: str
     node: str = ""
@@ -38,9 +45,13 @@ class Part:
 class Plan:
     """What each node does.
 
-    primary: the node that takes writes, or would take them if the database were not fenced. opens: whether the
-    primary has to start taking writes. first: whether no node has data. fetch: the node from which the primary
-    fetches missing writes first. parts: those of the other nodes. refused: why nothing may be done.
+    Attributes:
+        primary: The node that takes writes, or would take them if the database were not fenced.
+        opens: Whether the primary has to start taking writes.
+        first: Whether the database is new, because no node has data.
+        fetch: The node from which the primary first fetches writes that it lacks; empty if it lacks none.
+        parts: What each of the other nodes does, by node.
+        refused: Why nothing may be done; empty if the plan can be carried out.
     """
 
     primary: str = ""
@@ -52,7 +63,12 @@ class Plan:
 
 
 def plan(states: Mapping[str, NodeState], members: Sequence[str]) -> Plan:
-    """Return the plan. members: the nodes in a fixed order. states: of the nodes that answered."""
+    """Return what each node does.
+
+    Args:
+        states: The state of each node that answered.
+        members: All nodes, in a fixed order.
+    """
     foreign = [name for name in members if name in states and states[name].foreign]
     if foreign and sum(not node.blank for node in states.values()) > 1:
         has = "has" if len(foreign) == 1 else "have"
@@ -127,9 +143,9 @@ def plan_without_primary(states: Mapping[str, NodeState], members: Sequence[str]
 
 
 def can_supply(states: Mapping[str, NodeState], source: str, primary: str) -> bool:
-    """Return whether a node can return to the primary the writes that the primary sent to it and lost in a crash.
+    """Return whether `source` can give back the writes that the primary sent to it and then lost in a crash.
 
-    The node must have all other writes of the primary, and its SQL thread must run.
+    The source must have all other writes of the primary, and its SQL thread must run.
     """
     node = states[source]
     return node.running and node.sql == "Yes" and positions.contains(node.history, states[primary].position)
@@ -138,9 +154,10 @@ def can_supply(states: Mapping[str, NodeState], source: str, primary: str) -> bo
 def parts(
     states: Mapping[str, NodeState], members: Sequence[str], primary: str, after: str = ""
 ) -> dict[str, Part]:
-    """Return the parts of the other nodes.
+    """Return what each node other than the primary does.
 
-    after: the node whose history counts, if the primary fetches missing writes from it first.
+    If the primary first fetches missing writes from another node, `after` is that node. The nodes are then
+    compared with its history instead of the primary's.
     """
     history = states[after or primary].history
     goal = states[after].latest_position if after else ""
@@ -153,9 +170,10 @@ def parts(
 
 
 def part(name: str, node: NodeState, primary: str, donor: str, history_and_goal: tuple[str, str]) -> Part:
-    """Return the part of one node.
+    """Return what one node does.
 
-    history_and_goal: the GTIDs with which the node is compared, and a position that they will soon include.
+    `history_and_goal` has the GTID history with which the node is compared, and a position that this history will
+    soon include.
     """
     if node.blank:
         return Part(COPY, donor)
@@ -171,7 +189,7 @@ def part(name: str, node: NodeState, primary: str, donor: str, history_and_goal:
     if includes(history, goal, node.position) and (goal or not node.diverged):
         return Part(ATTACH, primary)
     own = ", ".join(positions.missing(node.history, history))
-    if node.diverged and not own:  # it can also be too far behind: the primary has deleted the next binary logs
+    if node.diverged and not own:  # the node may be too far behind: the primary has deleted the logs it needs
         why = f"it cannot continue to replicate from {primary} ({node.error})"
     else:
         why = f"it has writes that {primary} does not have ({own or node.error})"
@@ -184,7 +202,7 @@ def includes(history: str, goal: str, position: str) -> bool:
 
 
 def copy_source(states: Mapping[str, NodeState], members: Sequence[str], primary: str) -> str:
-    """Return the node that gives copies: a healthy replica without delay if possible, else the primary."""
+    """Return the node that sends copies: a healthy replica without delay if possible, else the primary."""
     without_delay = [name for name in nodes_without_delay(states, members) if name != primary]
     healthy = [name for name in without_delay if states[name].follows == primary and states[name].replicates]
     return healthy[-1] if healthy else primary

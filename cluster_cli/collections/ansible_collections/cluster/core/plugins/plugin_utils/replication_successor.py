@@ -13,7 +13,13 @@ MAX_LAG = 1000  # maximum number of transactions that the new primary may still 
 
 @dataclass(frozen=True)
 class Successor:
-    """The new primary and the old one. new: empty if no node can take over; `why` has the reason."""
+    """The result of choosing a new primary.
+
+    Attributes:
+        old: The current primary.
+        new: The replica that takes over; empty if no node can.
+        why: The reason why no node can take over.
+    """
 
     old: str = ""
     new: str = ""

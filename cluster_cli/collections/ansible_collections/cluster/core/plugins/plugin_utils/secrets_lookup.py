@@ -16,8 +16,12 @@ from cluster_cli.security.secrets.store import Secrets
 class SecretsLookup(LookupBase):  # type: ignore[misc]
     """Open the secrets, call `find`, and convert its errors to Ansible errors.
 
-    secrets: the secrets of the cluster. cluster: its name. dry: check mode, in which nothing is created.
     Subclasses document their options with the fragment cluster.core.secrets.
+
+    Attributes:
+        secrets: The secrets of the cluster.
+        cluster: The name of the cluster.
+        dry: Whether Ansible runs in check mode, in which nothing is created.
     """
 
     secrets: Secrets
