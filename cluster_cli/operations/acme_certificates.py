@@ -24,7 +24,12 @@ TIGHT = timedelta(days=14)  # a failed renewal fails the run if less time is lef
 
 @dataclass(frozen=True)
 class Wanted:
-    """A certificate to order. certificate: its name on the nodes."""
+    """A certificate to order.
+
+    Attributes:
+        certificate: The name under which the certificate is installed on the nodes.
+        names: The DNS names that the certificate must cover.
+    """
 
     certificate: str
     names: tuple[str, ...]
@@ -53,9 +58,12 @@ def is_due(current: ExternalCertificate | None, names: Sequence[str], moment: da
 def order_due(run: Run, names: Sequence[str] = (), *, force: bool = False) -> bool:
     """Order certificates that are due. Return whether there are new ones.
 
-    names: only these certificates; force: also those that are not due. If an automatic renewal fails while the old
-    certificate is still valid for long, a warning is shown and the next run tries again. Other failures raise
-    ClusterError.
+    If an automatic renewal fails while the old certificate is valid for at least 14 more days, a warning is shown
+    and the next run tries again. Other failures raise ClusterError.
+
+    Args:
+        names: If given, only the certificates with these names are considered.
+        force: Whether to order certificates that are not due, too.
     """
     requested = [
         certificate

@@ -25,7 +25,13 @@ HEADER = """\
 
 @dataclass(frozen=True)
 class Adopted:
-    """The text of a topology. left: lines that it does not express; problems: what is invalid in it."""
+    """The result of `cluster adopt`.
+
+    Attributes:
+        text: The text of the topology file.
+        left: The configuration lines that the user must review, mostly because the topology does not express them.
+        problems: The validation errors of the topology.
+    """
 
     text: str
     left: tuple[Left, ...]
@@ -46,7 +52,10 @@ def adopt(name: str, destinations: Sequence[str], ssh_config: Path | None = None
 
 
 def adopt_listed(name: str, inventory: Path, wanted: Sequence[str]) -> Adopted:
-    """Return the topology of machines in an Ansible inventory or a Terraform state. wanted: names and groups."""
+    """Return the topology of machines in an Ansible inventory or a Terraform state.
+
+    `wanted` selects the machines by their names or by the names of their groups.
+    """
     machines = machine_list.read(inventory, wanted)
     with NamedTemporaryFile("w", suffix=".ssh", encoding="utf-8") as config:
         config.write(ssh_config_of(machines))
@@ -55,7 +64,7 @@ def adopt_listed(name: str, inventory: Path, wanted: Sequence[str]) -> Adopted:
 
 
 def written(found: Draft) -> str:
-    """Return the text of the file, without an empty section."""
+    """Return the text of the topology file. The `firewall` section is omitted if it opens no port."""
     document = {key: value for key, value in found.document.items() if value != {"open": []}}
     return HEADER + found.comment + text(document)
 

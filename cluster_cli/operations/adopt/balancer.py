@@ -9,7 +9,14 @@ from cluster_cli.operations.adopt.source import Left, SourceLine, plain
 
 @dataclass
 class Balancer:
-    """A load balancer of the topology. ports: those of its own lines, which the firewall must open."""
+    """A load balancer that was found on one machine, in the terms of the topology.
+
+    Attributes:
+        node: The name of the machine.
+        settings: The fields of the load balancer in the topology.
+        left: The configuration lines that the user must review.
+        ports: The ports of sections that were copied to `config`, each with its line. The firewall must open them.
+    """
 
     node: str
     settings: dict[str, Any]
@@ -18,7 +25,7 @@ class Balancer:
 
     @property
     def frontends(self) -> dict[str, Any]:
-        """Return its frontends by name."""
+        """Return the frontends of the load balancer by name."""
         found: dict[str, Any] = self.settings["frontends"]
         return found
 
@@ -28,7 +35,10 @@ class Balancer:
 
 
 def used_backends(frontends: Mapping[str, Any], config: str = "") -> set[str]:
-    """Return the backends that frontends, routes and own lines name. config: own lines of the load balancer."""
+    """Return the names of the backends that frontends, routes and `config` fields refer to.
+
+    `config` is the `config` field of the load balancer itself. Every word in such a field counts as a name.
+    """
     found: set[str] = set(config.split())
     for each in plain(frontends).values():
         found |= {each.get("backend", ""), *(route["backend"] for route in each.get("routes", ()))}

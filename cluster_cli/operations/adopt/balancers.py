@@ -1,4 +1,4 @@
-"""Join the load balancers of several machines that serve the same clients."""
+"""Combine the load balancers of machines that serve the same clients into one load balancer of the topology."""
 
 from collections.abc import Iterator, Mapping, Sequence
 from ipaddress import IPv4Network
@@ -19,7 +19,12 @@ ONE_ENGINE = "a node runs one load balancer, and haproxy is already one"
 
 
 def found_on(machine: Machine, nodes: Mapping[str, str], shared: Sequence[str]) -> Balancer | None:
-    """Return the load balancer of a machine. nodes: names by address; shared: virtual IPs."""
+    """Return the load balancer of a machine, or None if it runs none.
+
+    Args:
+        nodes: The node name for each IP address.
+        shared: The virtual IPs.
+    """
     files, runs = machine.configuration["files"], machine.services["units"]
     haproxy, nginx, addresses = None, None, Addresses(machine.name, nodes, shared)
     if runs.get("haproxy"):
@@ -32,7 +37,7 @@ def found_on(machine: Machine, nodes: Mapping[str, str], shared: Sequence[str]) 
 
 
 def groups(found: Sequence[Balancer], instances: Sequence[Instance]) -> list[list[Balancer]]:
-    """Return the load balancers that belong together: they share a virtual IP, or have one configuration."""
+    """Group the load balancers that share a virtual IP or have the same configuration."""
     shared = {each.node: {row.address for row in instances if row.node == each.node} for each in found}
     joined: list[list[Balancer]] = []
     for each in found:
@@ -47,7 +52,7 @@ def groups(found: Sequence[Balancer], instances: Sequence[Instance]) -> list[lis
 def section(
     found: Sequence[Balancer], instances: Sequence[Instance], network: IPv4Network, left: list[Left]
 ) -> dict[str, Any]:
-    """Return the section `load_balancers`. network: of the nodes."""
+    """Return the section `load_balancers`. `network` is the subnet of the nodes."""
     balancers = {}
     for number, group in enumerate(groups(found, instances), 1):
         nodes = [each.node for each in group]

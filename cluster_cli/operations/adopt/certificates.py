@@ -1,4 +1,4 @@
-"""Certificates and keys of load balancers. The topology names copies on the control machine."""
+"""Certificates and keys of load balancers. The topology refers to copies of them on the control machine."""
 
 from cluster_cli.operations.adopt.source import Left, SourceLine
 
@@ -16,10 +16,10 @@ RENEWAL = "Copy it again after each renewal, or use `tls: {acme: true}`"
 
 
 def local_copy(path: str, source: SourceLine, left: list[Left]) -> str:
-    """Return the path of the copy of a file, relative to the topology. Add how to copy it to `left`.
+    """Return the path for the local copy of a file, relative to the topology file.
 
-    `cluster adopt` does not copy private keys by itself. Directories stay part of the path, because several sites
-    often have certificates with the same file name.
+    `cluster adopt` does not copy private keys by itself, so an instruction for the user is added to `left`.
+    Directories stay part of the path, because several websites often have certificates with the same file name.
     """
     start = next((each for each in USUAL if path.startswith(each)), "")
     copy = f"{FOLDER}/{path.removeprefix(start)}"

@@ -1,4 +1,4 @@
-"""Databases in use. They go on as they are: the topology opens their ports, and describes them in a comment."""
+"""Describe existing databases. They keep running unchanged: the topology only opens their ports."""
 
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
@@ -15,7 +15,10 @@ UNCHANGED = """\
 
 
 def described(machines: Sequence[Machine], nodes: Mapping[str, str]) -> str:
-    """Return a comment about the databases; empty if there are none. nodes: names by address."""
+    """Return a YAML comment that describes the databases, or "" if there are none.
+
+    `nodes` has the node name for each IP address.
+    """
     rows = [f"#   {row}" for row in descriptions(machines, nodes)]
     if not rows:
         return ""
@@ -55,7 +58,7 @@ def schemas(machine: Machine) -> str:
 
 
 def joining_ports(machines: Sequence[Machine], subnet: str) -> list[dict[str, Any]]:
-    """Return the ports that nodes of Galera need to join, from the network of the nodes."""
+    """Return firewall entries that open the ports for Galera's state transfers to the subnet of the nodes."""
     members = [
         each.name for each in machines if each.replication["cluster"] and "MariaDB" in each.replication["version"]
     ]

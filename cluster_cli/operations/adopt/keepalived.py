@@ -22,7 +22,8 @@ GLOBAL = frozenset(
         *("vrrp_garp_master_repeat", "vrrp_garp_master_refresh", "max_auto_priority"),
     ]
 )
-RUNS = re.compile(r"(killall|pidof|pgrep|is-active)\b.*\b(haproxy|nginx)\b")  # a check that the cluster has, too
+# matches a process check that the cluster also makes
+RUNS = re.compile(r"(killall|pidof|pgrep|is-active)\b.*\b(haproxy|nginx)\b")
 CONDITION = (
     "a virtual IP moves if the load balancer stops or does not answer; there is no field for other conditions"
 )
@@ -39,7 +40,12 @@ REASONS = {
 
 @dataclass(frozen=True)
 class Instance:
-    """A VRRP instance on a machine. address: with its prefix; own: lines that the topology has no field for."""
+    """One virtual IP of a VRRP instance on a machine.
+
+    Attributes:
+        address: The virtual IP with its prefix length.
+        own: The lines that the topology has no field for. They are copied to `config`.
+    """
 
     node: str
     address: str
@@ -80,7 +86,9 @@ def of_instance(node: str, block: Block, left: list[Left]) -> Iterator[Instance]
     own = [each for each in block.inner if each.words[0] == "track_interface"]
     for each in block.inner:
         if each.words[0] not in INSTANCE and each not in own:
-            left.append(Left(each.source, each.words[0], REASONS.get(each.words[0], "it has no field")))
+            left.append(
+                Left(each.source, each.words[0], REASONS.get(each.words[0], "the topology has no field for it"))
+            )
     rows = [row for each in block.inner if each.words[0] == "virtual_ipaddress" for row in each.inner]
     left += [Left(row.source, row.text, f"there is no field for `{word}`") for row in rows for word in others(row)]
     router_id = int(block.value("virtual_router_id", "0"))
@@ -114,7 +122,7 @@ def written(block: Block) -> str:
 def virtual_ips(found: Sequence[Instance], network: IPv4Network) -> list[dict[str, Any]]:
     """Return the virtual IPs of machines that share them. The node with the highest priority is preferred.
 
-    network: of the nodes. Addresses outside of it need an interface.
+    `network` is the subnet of the nodes. A virtual IP outside of it gets the field `interface`.
     """
     by_address: dict[str, list[Instance]] = {}
     for each in found:

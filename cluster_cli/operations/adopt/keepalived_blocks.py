@@ -9,7 +9,7 @@ from cluster_cli.operations.adopt.source import SourceLine
 
 @dataclass
 class Block:
-    """A line with the lines in its braces."""
+    """A configuration line. If a block in braces follows it, `inner` has the lines of that block."""
 
     words: tuple[str, ...]
     text: str
@@ -17,11 +17,11 @@ class Block:
     inner: list["Block"] = field(default_factory=list)
 
     def value(self, name: str, default: str = "") -> str:
-        """Return the word after a name within the braces."""
+        """Return the value of the setting `name` within the braces."""
         return next((each.words[1] for each in self.inner if each.words[0] == name and each.words[1:]), default)
 
     def has(self, name: str) -> bool:
-        """Return whether there is such a line within the braces."""
+        """Return whether the setting `name` occurs within the braces."""
         return any(each.words[0] == name for each in self.inner)
 
 

@@ -10,16 +10,22 @@ EVERYWHERE = ("", "*", "0.0.0.0", "::")
 
 @dataclass(frozen=True)
 class Addresses:
-    """The addresses of a machine. nodes: names of all machines by address; shared: virtual IPs."""
+    """The addresses on which a load balancer can listen.
+
+    Attributes:
+        node: The name of the machine that runs the load balancer.
+        nodes: The node name for each IP address.
+        shared: The virtual IPs.
+    """
 
     node: str
     nodes: Mapping[str, str]
     shared: Collection[str]
 
     def field(self, address: str, source: SourceLine, left: list[Left]) -> dict[str, str]:
-        """Return the field `address` of a frontend; empty if it listens on all addresses.
+        """Return the field `address` of a frontend, or no field if the frontend listens on all addresses.
 
-        A frontend must not become reachable from more networks. Raises CopyError or OmitError if it would.
+        Raises CopyError or OmitError if the converted frontend would be reachable from more networks than before.
         """
         if address in EVERYWHERE:
             return {}

@@ -1,4 +1,4 @@
-"""Read machines that are given like destinations of ssh, each in one round trip."""
+"""Read the state of machines over SSH, in one round trip each. A machine is given as an ssh destination."""
 
 import json
 import subprocess
@@ -22,7 +22,16 @@ DEFAULT_KEYS = {f"~/.ssh/id_{kind}" for kind in KEY_TYPES}  # ssh tries them by 
 
 @dataclass(frozen=True)
 class Machine:
-    """A machine with the answers of the programs that read it. ssh: the settings of the connection."""
+    """A machine and what was read from it.
+
+    Attributes:
+        destination: The ssh destination that the user gave.
+        ssh: The settings of the connection, as `ssh -G` prints them.
+        configuration: The output of on_node/configuration.py.
+        services: The output of operations/existing/on_node/services.py.
+        databases: The output of operations/existing/on_node/databases.py.
+        replication: The output of on_node/database.py.
+    """
 
     destination: str
     ssh: Mapping[str, str]
@@ -33,20 +42,20 @@ class Machine:
 
     @property
     def name(self) -> str:
-        """Return the name of its node."""
+        """Return the machine's node name in the topology."""
         return str(self.configuration["name"]).lower()
 
     @property
     def addresses(self) -> list[tuple[str, IPv4Interface]]:
-        """Return its IPv4 addresses with their interfaces."""
+        """Return the machine's IPv4 addresses, each with the name of its interface."""
         rows = ((device, ip_interface(text)) for device, text in self.configuration["addresses"])
         return [(device, address) for device, address in rows if isinstance(address, IPv4Interface)]
 
 
 def read(destinations: Sequence[str], ssh_config: Path | None = None) -> list[Machine]:
-    """Return the machines. ssh_config: a file that is used instead of ~/.ssh/config.
+    """Read the machines at these destinations. Raises ClusterError if one of them cannot be read.
 
-    Raises ClusterError if one of them cannot be read.
+    If `ssh_config` is given, it is used instead of ~/.ssh/config.
     """
     options = ["-F", str(ssh_config)] if ssh_config else []
     known = {destination: settings(destination, options) for destination in dict.fromkeys(destinations)}
@@ -56,7 +65,8 @@ def read(destinations: Sequence[str], ssh_config: Path | None = None) -> list[Ma
         "databases": Program(source("databases")),
         "replication": Program((PROGRAMS / "database.py").read_text()),
     }
-    with TemporaryDirectory(prefix="adopt") as sockets:  # private, and short enough for a socket
+    # only this user can read it, and its path is short enough for a socket
+    with TemporaryDirectory(prefix="adopt") as sockets:
         hosts = [host(name, row, options, sockets) for name, row in known.items()]
         outcomes = collect_all((each, programs) for each in hosts)
         for each in hosts:
@@ -82,7 +92,7 @@ def settings(destination: str, options: Sequence[str]) -> dict[str, str]:
     rows = (line.partition(" ") for line in done.stdout.splitlines())
     found: dict[str, str] = {}
     for name, _, value in rows:
-        found.setdefault(name, value)  # the first key is the one that the user chose
+        found.setdefault(name, value)  # of several `identityfile` lines, the first is the one that the user chose
     return found
 
 
@@ -115,7 +125,7 @@ def target(found: Host) -> list[str]:
 
 
 def refuse_failures(outcomes: Mapping[str, Mapping[str, Any]]) -> None:
-    """Raise ClusterError if a machine did not answer all questions."""
+    """Raise ClusterError if one of the programs that read a machine failed."""
     for destination, found in outcomes.items():
         for program, outcome in found.items():
             if outcome.rc == 0:
@@ -136,7 +146,7 @@ def refuse_failures(outcomes: Mapping[str, Mapping[str, Any]]) -> None:
 
 
 def ssh_settings(machine: Machine, address: str) -> Iterator[tuple[str, Any]]:
-    """Yield the SSH settings of a node that differ from the defaults. address: of the node."""
+    """Yield the SSH settings of a node that differ from the defaults. `address` is the node's IP address."""
     known = machine.ssh
     if known["user"] != DEFAULT_USER:
         yield "user", known["user"]

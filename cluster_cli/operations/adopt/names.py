@@ -1,4 +1,4 @@
-"""Names in a topology for the names that people give their sections and servers."""
+"""Convert the names of sections and servers in existing configurations to valid topology names."""
 
 import re
 from collections.abc import Iterable, Mapping
@@ -27,6 +27,9 @@ def unique_names(texts: Iterable[str], fallback: str = "main") -> dict[str, str]
 
 
 def renamed(text: str, names: Mapping[str, str], before: str) -> str:
-    """Return a line with the new names of sections. before: a regular expression for what precedes a name."""
+    """Return a line in which section names are replaced by their topology names.
+
+    `before` is a regular expression that matches the text in front of a name.
+    """
     pattern = re.compile(rf"(?P<before>{before})(?P<name>[^\s;/:]+)")
     return pattern.sub(lambda match: match["before"] + names.get(match["name"], match["name"]), text)

@@ -1,7 +1,8 @@
-"""Values of a new topology, with the lines of the machines' configurations from which they come.
+"""Values of a new topology, with the configuration lines on the machines from which they come.
 
-Each line must be in the topology, or covered by what the cluster sets, or in the list for the user. The lines of
-all values that are written show which lines are missing. So no directive can be forgotten, not even a new one.
+Each configuration line must be expressed in the topology, match a setting that the cluster makes anyway, or be
+listed for the user to review. Because every value records its source lines, any line in none of these groups can
+be found. So no directive is lost unnoticed, not even one that this code does not know.
 """
 
 from collections.abc import Iterable, Iterator
@@ -11,7 +12,12 @@ from typing import Any
 
 @dataclass(frozen=True, order=True)
 class SourceLine:
-    """A line of a file on a machine; 0 for the whole file. part: tells several directives on one line apart."""
+    """The location of a line in a file on a machine.
+
+    Attributes:
+        line: The line number, or 0 for the whole file.
+        part: A number that tells several directives on one line apart.
+    """
 
     node: str
     file: str
@@ -24,7 +30,12 @@ class SourceLine:
 
 @dataclass(frozen=True)
 class From:
-    """A value that comes from a line, which a comment names. more: other lines that it expresses."""
+    """A value of the topology, with its origin.
+
+    Attributes:
+        source: The line from which the value comes. It is written as a comment after the value.
+        more: Further lines that the value expresses.
+    """
 
     value: Any
     source: SourceLine | str
@@ -33,7 +44,13 @@ class From:
 
 @dataclass(frozen=True, order=True)
 class Left:
-    """A line that the topology does not express. why: the reason, and what the user can do."""
+    """A configuration line that is left for the user to review, mostly because the topology does not express it.
+
+    Attributes:
+        source: The location of the line.
+        text: The part of the line that is shown to the user.
+        why: The reason, and what the user can do.
+    """
 
     source: SourceLine
     text: str
@@ -41,11 +58,14 @@ class Left:
 
 
 class CopyError(Exception):
-    """A topology cannot express a section completely, so it is copied as it is. The text is the reason."""
+    """A section has no equivalent in topology fields, so it is copied unchanged to `config`.
+
+    The message says why.
+    """
 
 
 class OmitError(Exception):
-    """A topology cannot have a section at all. The text is the reason."""
+    """A section cannot be part of a topology at all, so it is left out. The message says why."""
 
 
 def plain(value: Any) -> Any:

@@ -15,7 +15,13 @@ from cluster_cli.operations.adopt.source import From, Left, SourceLine
 
 @dataclass(frozen=True)
 class Draft:
-    """A topology that is not yet checked. left: the lines that it does not express. comment: about databases."""
+    """A topology that is not yet validated.
+
+    Attributes:
+        document: The content of the topology file.
+        left: The configuration lines that the user must review.
+        comment: A YAML comment that describes the existing databases.
+    """
 
     document: dict[str, Any]
     left: list[Left]
@@ -72,7 +78,7 @@ def common_ssh(settings: Sequence[Mapping[str, Any]]) -> dict[str, Any]:
 
 
 def node(machine: Machine, address: IPv4Address, common: Mapping[str, Any]) -> dict[str, Any]:
-    """Return the entry of a node. common: settings that all nodes share."""
+    """Return the entry of a node. `common` has the SSH settings that all nodes share, which are not repeated."""
     ssh = {key: value for key, value in ssh_settings(machine, str(address)) if key not in common}
     if key := machine.configuration["host_key"]:
         ssh["host_key"] = key
@@ -114,6 +120,6 @@ def refuse_equal_names(machines: Sequence[Machine]) -> None:
 
 
 def openings(found: Balancer) -> Iterator[dict[str, Any]]:
-    """Yield the ports that a load balancer opens with its own lines."""
+    """Yield firewall entries for the ports of the sections that were copied to a load balancer's `config`."""
     for port, source in found.ports.items():
         yield {"port": From(port, source), "nodes": [found.node]}

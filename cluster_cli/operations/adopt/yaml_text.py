@@ -18,7 +18,7 @@ def text(document: Mapping[str, Any]) -> str:
 
 
 def scalar(value: Any) -> str:
-    """Return a number, a truth value or a text."""
+    """Return a number, a boolean or a string in YAML syntax."""
     if not isinstance(value, str):
         return json.dumps(value)
     is_plain = UNQUOTED.fullmatch(value) and value.lower() not in WORDS
@@ -26,7 +26,7 @@ def scalar(value: Any) -> str:
 
 
 def flow(value: Any) -> str:
-    """Return a value on one line."""
+    """Return a value in YAML's flow style, on one line."""
     if isinstance(value, dict):
         return "{" + ", ".join(f"{scalar(key)}: {flow(each)}" for key, each in value.items()) + "}"
     return "[" + ", ".join(map(flow, value)) + "]" if isinstance(value, list | tuple) else scalar(value)
@@ -42,7 +42,7 @@ def has_comment(value: Any) -> bool:
 
 
 def entry(key: str, value: Any, indent: str, dash: str = "") -> Iterator[str]:
-    """Yield the lines of a key with its value. dash: for the first key of an item of a list."""
+    """Yield the lines of a key with its value. `dash` is "- " for the first key of a list item."""
     comment = f" # {value.source}" if isinstance(value, From) else ""
     value = value.value if isinstance(value, From) else value
     start = f"{indent}{dash}{scalar(key)}:"

@@ -1,4 +1,8 @@
-"""An archive of the cluster's own files, from which another control machine can take over."""
+"""An archive of the cluster's own files, with which another control machine can take over.
+
+The "own files" are what the control machine needs to manage the cluster: the topology, the files that it refers
+to, the secrets, the vault keys and the known host keys.
+"""
 
 import gzip
 import hashlib
@@ -36,11 +40,16 @@ OLD_KEY = f"{VAULT_KEY}.old-"  # followed by a number
 
 @dataclass(frozen=True)
 class Bundle:
-    """A cluster's own files.
+    """The files that the control machine needs to manage a cluster.
 
-    topology: the name of its file; files: the files in its directory by relative path, including the topology.
-    secrets: all secrets as plain text. vault_key: empty if cluster does not manage it and no file needs it;
-    old_keys: those that it replaced, the newest first. known_hosts: the stored host keys.
+    Attributes:
+        cluster: The name of the cluster.
+        topology: The name of the topology file.
+        files: The contents of the topology file and of the files that it refers to, by relative path.
+        secrets: All secrets as plain text.
+        known_hosts: The stored SSH host keys.
+        vault_key: The current vault key. It is empty if `cluster` does not manage the key and no file needs it.
+        old_keys: The earlier vault keys, the newest first.
     """
 
     cluster: str
@@ -67,7 +76,10 @@ class Bundle:
 
 
 def digest(packed: bytes) -> str:
-    """Return the id of a version. It reveals nothing, because the archive contains random keys."""
+    """Return the hash that identifies a version of the archive.
+
+    The hash does not help to guess the content, because the archive contains random keys.
+    """
     return hashlib.sha256(packed).hexdigest()
 
 
@@ -132,12 +144,12 @@ def gather(workspace: Workspace) -> Bundle:
 
 
 def has_encrypted(files: Mapping[str, bytes]) -> bool:
-    """Return whether a file is, or contains, a text of ansible-vault."""
+    """Return whether any of the files is encrypted with ansible-vault, or contains an encrypted value."""
     return any(HEADER in content for content in files.values())
 
 
 def named_files(topology: Topology, path: Path) -> Iterator[Path]:
-    """Yield the files and directories that a topology names, without SSH keys. path: the topology file."""
+    """Yield the files and directories that a topology refers to, except SSH keys. `path` is the topology file."""
     yield from (resolve_path(path, web.site) for web in topology.web.values() if web.site)
     yield from (resolve_path(path, each.signed_by) for each in topology.system.repositories.values())
     yield from (resolve_path(path, name) for _, name in certificate_files(topology))
@@ -145,7 +157,7 @@ def named_files(topology: Topology, path: Path) -> Iterator[Path]:
 
 
 def files_inside(topology: Topology, path: Path) -> Iterator[Path]:
-    """Yield the files that are in the topology's directory, including those in subdirectories."""
+    """Yield the files that a topology refers to and that are in its directory or in a subdirectory."""
     for named in named_files(topology, path):
         if not is_outside(named, path):
             yield from sorted(file for file in named.rglob("*") if file.is_file()) if named.is_dir() else (named,)
@@ -176,7 +188,7 @@ def refuse_not_empty(folder: Path) -> None:
 
 
 def install_keys(bundle: Bundle) -> None:
-    """Add the keys of a backup to those of this machine, because its files may be encrypted with them."""
+    """Add the vault keys of a backup to those of this machine, because restored files may need them."""
     key, keys = VaultKey.of(bundle.cluster), [each for each in (bundle.vault_key, *bundle.old_keys) if each]
     if not keys or not (key.is_managed or has_encrypted(bundle.files)):
         return
@@ -192,8 +204,8 @@ def install_keys(bundle: Bundle) -> None:
 def restore_bundle(bundle: Bundle, folder: Path) -> Path:
     """Restore the cluster's files to a new directory, completely or not at all. Return the topology file.
 
-    The secrets are encrypted with the key of this machine; if it is missing, with that of the backup. Raises
-    ClusterError if the directory is not empty.
+    The secrets are encrypted with the vault key of this machine. If this machine has none, the key of the backup
+    is used. Raises ClusterError if the directory is not empty.
     """
     refuse_not_empty(folder)
     install_keys(bundle)

@@ -1,4 +1,4 @@
-"""Copies of the cluster's own files on nodes without a backup repository."""
+"""Keep encrypted copies of the topology and the secrets (see bundle.py) on nodes without a backup repository."""
 
 import json
 from collections.abc import Iterable
@@ -23,5 +23,5 @@ def ask(host: Host, action: str, **more: str) -> ssh.Answer:
 
 
 def remove(hosts: Iterable[Host]) -> None:
-    """Delete the copies on these nodes. A node that does not answer keeps them; they are encrypted."""
+    """Delete the copies on these nodes. A node that does not answer keeps its encrypted copies."""
     ssh.on_all(hosts, lambda host: ask(host, "remove"))

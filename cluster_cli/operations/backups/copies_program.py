@@ -1,6 +1,6 @@
-"""Keep copies of the cluster's own files on a node. They are encrypted before they come here.
+"""Keep copies of the cluster's own files (topology, secrets and keys) on a node. They arrive encrypted.
 
-This file is sent to the node's Python, followed by a call of `main`. The name of a copy has its id and digest.
+This file is sent to the node's Python, followed by a call of `main`. A copy is named "ID.DIGEST.vault".
 """
 
 import json
@@ -20,9 +20,13 @@ Row = dict[str, Any]
 
 
 def main(request: Row, folder: Path = FOLDER) -> None:
-    """Print the answer to a request, or end with an error.
+    """Print the answer to a request, or exit with an error.
 
-    action: last, store, give or remove; chosen: the id of the copy to give, empty for the last one.
+    The request has these keys:
+        action: "last" describes the newest copy, "store" adds a copy, "give" prints one, and "remove" deletes all.
+        chosen: Only for "give". The id of the copy, or "" for the newest one.
+        digest: Only for "store". The hash of the archive.
+        sealed: Only for "store". The encrypted archive.
     """
     if request["action"] == "give" and not versions(folder) and BACKUP_PROGRAM.exists():
         raise SystemExit(

@@ -33,7 +33,8 @@ COUNT_CLIENTS = """
 SELECT COUNT(*) FROM information_schema.processlist
 WHERE user NOT IN ('', 'system user', 'event_scheduler', 'root', 'mysql') AND user NOT LIKE 'cluster%'
 """
-# A consistent view of all InnoDB rows, with its GTID position. MySQL blocks writes for a moment.
+# These options dump a consistent snapshot of all InnoDB rows, and its GTID position. To get it, MySQL blocks
+# writes for a moment.
 PROGRAMS = {
     "mariadb": (
         "mariadb-dump",
@@ -52,7 +53,7 @@ PROGRAMS = {
     ),
 }
 SCHEMA_OPTIONS = ("--routines", "--events", "--triggers", "--databases")
-TABLE_OPTIONS = ("--triggers",)  # without USE, so that the reader can choose the schema
+TABLE_OPTIONS = ("--triggers",)  # the dump has no USE statement, so it can be loaded into any schema
 LIST_TABLES = """
 SELECT schema_name, '' FROM information_schema.schemata
 WHERE schema_name NOT IN ('information_schema', 'mysql', 'performance_schema', 'sys')
@@ -66,7 +67,9 @@ Tables = Mapping[str, Sequence[str]]  # table names by schema
 class DumpRequest:
     """The parameters of a dump. Without schemas and tables, all but the system schemas are dumped.
 
-    into: a directory or the file. rate: megabytes of SQL per second.
+    Attributes:
+        into: The file to write, or the directory in which to create it.
+        rate: The speed limit, in megabytes of SQL per second.
     """
 
     database: str | None
@@ -80,7 +83,13 @@ class DumpRequest:
 
 @dataclass(frozen=True)
 class DumpResult:
-    """A complete dump. load: the command that loads it; bytes: size of the file; sql_bytes: uncompressed."""
+    """The description of a finished dump.
+
+    Attributes:
+        bytes: The size of the compressed file.
+        sql_bytes: The size of the uncompressed SQL.
+        load: The shell command that loads the dump into the database.
+    """
 
     database: str
     node: str
@@ -183,8 +192,12 @@ def node_to_dump(live: Live, wanted: str | None) -> str:
 def suitable_nodes(row: Mapping[str, Any], wanted: str | None = None) -> list[str]:
     """Return the nodes that can be dumped, the one with the least lag first.
 
-    Replicas are preferred, without delayed ones, and without lagging ones if there are others. If there are none,
-    the primary is used. A node selected by the user only needs a running server. row: as in `status`.
+    Replicas are preferred. Delayed replicas are skipped, and so are lagging ones if there are others. If no
+    replica is left, the primary is used.
+
+    Args:
+        row: The database's entry in the document of `cluster status`.
+        wanted: The node that the user selected. It only needs a running database server.
     """
     if wanted:
         return [wanted] if row["nodes"][wanted]["state"] else []
@@ -216,8 +229,9 @@ def schemas_on(live: Live, node: str) -> Tables:
 def selected_tables(
     existing: Tables, schemas: Sequence[str], tables: Sequence[str]
 ) -> tuple[tuple[str, ...], tuple[str, ...]]:
-    """Return (schemas, tables): by default all schemas; for tables (SCHEMA.TABLE), also their schema.
+    """Return the schemas and the tables to dump.
 
+    By default, all schemas are dumped. Tables are given as "SCHEMA.TABLE", and are returned with their schema.
     Raises ClusterError (exit 2) for names that do not exist, and for tables of several schemas.
     """
     if schemas and tables:
@@ -260,7 +274,13 @@ def dump_command(engine: str, schemas: Sequence[str], tables: Sequence[str]) -> 
 
 
 def load_command(file: Path, name: str, into: Sequence[str], cluster: str) -> str:
-    """Return the command that loads the dump. into: the schema for a dump of tables; cluster: quoted."""
+    """Return the command that loads the dump.
+
+    Args:
+        name: The name of the database.
+        into: For a dump of tables, their schema. Otherwise it is empty.
+        cluster: The value for `-C`, already quoted for the shell.
+    """
     shell = f"cluster db shell {shlex.quote(name)} -C {cluster or '.'}"
     read = f"zcat {shlex.quote(str(file))}"
     return f"(echo {shlex.quote(f'USE `{into[0]}`;')}; {read}) | {shell}" if into else f"{read} | {shell}"

@@ -1,4 +1,4 @@
-"""Backends of haproxy as backends of the topology."""
+"""Convert the backends of haproxy to backends of the topology."""
 
 from collections.abc import Mapping, Sequence
 from typing import Any
@@ -17,7 +17,11 @@ MOST_RETRIES = 10
 def all_backends(
     proxies: Sequence[Section], nodes: Mapping[str, str], statuses: Mapping[str, int], left: list[Left]
 ) -> tuple[dict[str, str], dict[str, Any]]:
-    """Return the new names by old ones, and the backends that a topology can express by their new names."""
+    """Convert all backends that a topology can express.
+
+    Returns:
+        The topology name for each original backend name, and the converted backends by their topology names.
+    """
     sections = [each for each in proxies if each.kind != "frontend"]
     names, found = unique_names((each.name for each in sections), "backend"), {}
     fixed, by_name = named_backends(proxies)
@@ -33,16 +37,22 @@ def all_backends(
 
 
 def named_backends(proxies: Sequence[Section]) -> tuple[set[str], bool]:
-    """Return the backends that lines name, and whether others are named by requests, for example with a map."""
+    """Return the backend names in `use_backend` and `default_backend` lines, and whether any name is dynamic.
+
+    A dynamic name is computed from the request, for example with a map.
+    """
     lines = [line for each in proxies for line in (*each.lines, *each.inherited)]
     found = {line.words[1] for line in lines if line.words[0] in ("use_backend", "default_backend")}
     return found, any("%[" in name for name in found)
 
 
 def backend(section: Section, nodes: Mapping[str, str], status: int | None, left: list[Left]) -> dict[str, Any]:
-    """Return a backend of the topology. Raises CopyError if a topology cannot express it.
+    """Convert a section to a backend of the topology. Raises CopyError if a topology cannot express it.
 
-    nodes: names by address. status: the HTTP status of its last health check.
+    Args:
+        nodes: The node name for each IP address.
+        status: The HTTP status of the backend's last health check.
+        left: Receives the configuration lines that the user must review.
     """
     section, notes = for_servers(section), list[Left]()
     defaults = section.take("default-server")
@@ -58,7 +68,11 @@ def backend(section: Section, nodes: Mapping[str, str], status: int | None, left
         **({"mode": From("tcp", section.source)} if is_tcp else {}),
         **({"backup": names} if (names := backup_names(servers)) else {}),
         **({"balance": From(balance.words[1], balance.source)} if balance and is_known(balance) else {}),
-        **({"retries": From(int(retries.words[1]), retries.source)} if retries and is_own(retries) else {}),
+        **(
+            {"retries": From(int(retries.words[1]), retries.source)}
+            if retries and is_custom_retries(retries)
+            else {}
+        ),
         **timeouts(section, "tcp" if is_tcp else "http"),
     }
     others = [balance] if balance and not is_known(balance) else []
@@ -69,7 +83,10 @@ def backend(section: Section, nodes: Mapping[str, str], status: int | None, left
 
 
 def for_servers(section: Section) -> Section:
-    """Return a copy of a section with the lines of a backend, also inherited ones. `listen` also has others."""
+    """Return a copy of a section with only its backend settings, including those inherited from `defaults`.
+
+    A `listen` section also has frontend settings, which are dropped.
+    """
     copy, is_listen = section.copy(), section.kind == "listen"
     own = [line for line in section.lines if not is_listen or is_for_servers(line) or line.begins("mode")]
     mode = [line for line in section.inherited if line.begins("mode") and not section.has("mode")]
@@ -77,8 +94,8 @@ def for_servers(section: Section) -> Section:
     return copy
 
 
-def is_own(retries: Line) -> bool:
-    """Return whether a number of retries is not the default, and one that a topology can have."""
+def is_custom_retries(retries: Line) -> bool:
+    """Return whether a `retries` line differs from the default and is within the range that a topology allows."""
     return retries.words[1] != "3" and int(retries.words[1]) <= MOST_RETRIES
 
 
@@ -94,7 +111,7 @@ def backup_names(servers: list[Server]) -> list[str]:
 
 
 def timeouts(section: Section, mode: str) -> dict[str, Any]:
-    """Return the timeouts of a backend. In mode tcp, `timeout server` limits the silence of a connection."""
+    """Return the timeouts of a backend. In mode tcp, `timeout server` limits how long a connection may be idle."""
     fields = {"connect_timeout": "connect", "server_timeout": "server", "stream_timeout": "tunnel"}
     if mode == "tcp":
         fields = {"connect_timeout": "connect", "stream_timeout": "server"}
@@ -105,8 +122,8 @@ def timeouts(section: Section, mode: str) -> dict[str, Any]:
 def health_check(section: Section, servers: list[Server], status: int | None) -> tuple[dict[str, Any], list[Line]]:
     """Return the health check, and lines of haproxy for a check that the topology cannot express.
 
-    Without `http-check expect`, haproxy accepts all statuses from 200 to 399, but a topology has one. It is the
-    current one.
+    Without `http-check expect`, haproxy accepts all statuses from 200 to 399, but a topology expects exactly one.
+    In that case the topology gets `status`, the status of the last health check.
     """
     request, rules = section.last("option", "httpchk"), section.take("http-check")
     limit = section.last("timeout", "check")

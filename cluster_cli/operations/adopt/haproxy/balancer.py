@@ -1,4 +1,4 @@
-"""haproxy on one machine as a load balancer of the topology."""
+"""Convert the haproxy configuration of one machine to a load balancer of the topology."""
 
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import replace
@@ -32,9 +32,9 @@ RANGE = "the firewall does not open these ports; add them to `firewall.open`"
 def haproxy_balancer(
     files: Mapping[str, str], addresses: Addresses, statuses: Mapping[str, int]
 ) -> Balancer | None:
-    """Return haproxy as a load balancer; None if it serves nothing.
+    """Convert haproxy's configuration to a load balancer. Return None if it has no frontend.
 
-    statuses: the HTTP status of the last health check of each backend.
+    `statuses` has the HTTP status of the last health check of each backend.
     """
     sections, left = read(addresses.node, files)
     pages = [each for each in sections if each.kind in PROXIES and is_statistics(each)]
@@ -56,7 +56,7 @@ def haproxy_balancer(
 def surroundings(
     proxies: Sequence[Section], names: Mapping[str, str], addresses: Addresses, client_timeout: str
 ) -> Surroundings:
-    """Return what frontends refer to. names: the new names of backends."""
+    """Return the context for converting frontends. `names` maps original backend names to topology names."""
     named = unique_names((each.name for each in proxies if each.kind != "backend"), "web")
     around = Surroundings(names, named, addresses, "", client_timeout)
     return replace(around, secure=secure(all_frontends(proxies, around, [])[0]))
@@ -101,7 +101,7 @@ def all_frontends(
 
 
 def secure(found: Mapping[str, Any]) -> str:
-    """Return the frontend for HTTPS; empty if there is none."""
+    """Return the name of the HTTPS frontend on port 443, or "" if there is none."""
     wanted = (name for name, each in found.items() if "tls" in each and plain(each["bind"]) == HTTPS_PORT)
     return next((name for name in wanted if "mode" not in found[name]), "")
 
@@ -119,13 +119,17 @@ def without_unused(
 
 
 def forgotten(sections: Sequence[Section], settings: Mapping[str, Any], left: Collection[Left]) -> list[Left]:
-    """Return all lines that are neither used, nor covered, nor already in the list."""
+    """Return the lines that would be lost unnoticed.
+
+    These lines are not in the topology, do not match a setting that the cluster makes anyway, and are not in
+    `left`.
+    """
     lines = [line for section in sections for line in section.lines if not is_covered(line)]
     return unexpressed([Left(line.source, shown(line), FORGOTTEN) for line in lines], settings, left)
 
 
 def uses_tls(copied: Sequence[Section]) -> bool:
-    """Return whether clients of copied sections use TLS."""
+    """Return whether any of the copied sections accepts TLS connections."""
     return any(bind.is_secure for section in copied for bind in binds(section))
 
 

@@ -17,7 +17,12 @@ VALUES = {"alpn": ("h2,http/1.1", "http/1.1,h2", "h2"), "ssl-min-ver": ("TLSv1.0
 
 @dataclass(frozen=True)
 class Bind:
-    """An address on which a section listens, with the parameters of its line. port: 0 for a range or a socket."""
+    """An address on which a section listens.
+
+    Attributes:
+        port: The port number, or 0 for a port range or a Unix socket.
+        options: The parameters that follow the address in the `bind` line.
+    """
 
     address: str
     port: int
@@ -42,7 +47,10 @@ def binds(section: Section) -> Iterator[Bind]:
 
 
 def distinct(found: list[Bind]) -> list[Bind]:
-    """Return one entry for each address and port. One that listens on all addresses includes the others."""
+    """Return one entry for each address and port.
+
+    An entry that listens on all addresses replaces the other entries with the same port and options.
+    """
     everywhere = {(bind.port, bind.options) for bind in found if bind.address in EVERYWHERE}
     kept: dict[tuple[str, int], Bind] = {}
     for bind in found:
@@ -64,7 +72,7 @@ def tls(bind: Bind, left: list[Left]) -> dict[str, Any]:
     if not bind.is_secure:
         return {}
     if not certificates or not all(path.startswith("/") and PurePosixPath(path).suffix for path in certificates):
-        raise CopyError("its certificates are not given as files with their whole path")
+        raise CopyError("its certificates are not given as absolute paths of files")
     files = [From(local_copy(path, bind.source, left), bind.source) for path in certificates]
     first, *others = [{"certificate": file, "key": file} for file in files]
     return {"tls": first | ({"certificates": others} if others else {})}

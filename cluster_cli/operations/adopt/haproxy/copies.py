@@ -14,10 +14,13 @@ BACKEND = r"^(?:use_backend|default_backend)\s+"
 def copies(
     sections: Iterable[Section], names: Mapping[str, str], used: Collection[SourceLine], left: list[Left]
 ) -> Iterator[From]:
-    """Yield the text of each section. Sections with passwords go to `left`.
+    """Yield the text of each section. Sections with passwords are added to `left` instead.
 
-    names: the new names of backends. used: lines that other parts of the topology express. Proxies get a copy of
-    the `defaults` section that applies to them.
+    Each proxy section is preceded by a copy of the `defaults` section that applies to it.
+
+    Args:
+        names: The topology name for each original backend name.
+        used: The lines that other parts of the topology already express.
     """
     latest = None
     for section in sections:
@@ -43,5 +46,5 @@ def without_statistics(section: Section, lines: Iterable[Line]) -> list[Line]:
 
 
 def text(head: str, lines: Iterable[Line], names: Mapping[str, str]) -> str:
-    """Return a section with the new names of backends."""
+    """Return the text of a section, with the backends renamed to their topology names."""
     return "\n  ".join([head.strip(), *(renamed(line.text, names, BACKEND) for line in lines)])

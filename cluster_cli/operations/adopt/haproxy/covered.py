@@ -1,6 +1,7 @@
-"""Lines of haproxy's configuration for which the cluster sets the same value, and lines that need a person.
+"""Find the lines of haproxy's configuration that are covered, and those that the user must review.
 
-A line is covered only with all its words: `option forwardfor` is, and `option forwardfor except 10.0.0.9` is not.
+A line is "covered" if the cluster makes the same setting anyway, so that it need not be copied. All of its words
+must match: `option forwardfor` is covered, but `option forwardfor except 10.0.0.9` is not.
 """
 
 from collections.abc import Iterable
@@ -26,7 +27,7 @@ PROXY = {
     *("timeout http-request 10s", "timeout http-keep-alive 10s", "timeout queue 10s", "retries 3"),
 }
 PACKAGED_PAGES = "/etc/haproxy/errors/"
-STATISTICS = "the cluster has its own statistics page; see `stats`, and its password: cluster secrets show"
+STATISTICS = "the cluster has its own statistics page; see `stats`. For its password, run `cluster secrets show`"
 PROCESS = "the cluster sets how haproxy runs"
 ADVICE = {
     "stats socket": "the socket is /run/haproxy/admin.sock; programs that use this one must change",
@@ -42,15 +43,16 @@ SECRETS = ("authorization", "api-key", "apikey", "token", "secret", "passw", "cr
 NO_PASSWORD = (
     "passwords are not copied. Add the section to `config` with hashes: `user NAME password HASH`, see mkpasswd(1)"
 )
-LOOK = "it is copied to the topology; if it has a secret, remove it before others can read the file"
+MAY_HAVE_SECRET = "it is copied to the topology; if it has a secret, remove it before others can read the file"
 
 
 def is_covered(line: Line) -> bool:
-    """Return whether the cluster sets the same."""
+    """Return whether the cluster makes the same setting anyway."""
     text = " ".join(line.words)
     if line.words[0] == "errorfile":
         return line.words[-1].startswith(PACKAGED_PAGES)
-    if line.words[0] in CIPHERS:  # a longer list, such as the packaged one, also has all of the cluster's
+    # A longer list, such as the package's default, is covered if it includes these ciphers.
+    if line.words[0] in CIPHERS:
         return all(name in line.words[1].split(":") for name in CIPHERS[line.words[0]])
     if line.words[0] == "ssl-default-bind-options":
         return set(line.words[1:]) <= TLS_OPTIONS
@@ -77,7 +79,7 @@ def own_lines(lines: Iterable[Line], left: list[Left]) -> list[Line]:
 
 
 def may_have_secret(line: Line) -> bool:
-    """Return whether a secret is likely in a line."""
+    """Return whether a line is likely to contain a secret."""
     return has_password(line) or any(word in line.text.lower() for word in SECRETS)
 
 
@@ -87,5 +89,5 @@ def shown(line: Line) -> str:
 
 
 def possible_secrets(lines: Iterable[Line]) -> list[Left]:
-    """Return the copied lines in which a secret is likely. Their words are not repeated."""
-    return [Left(line.source, line.words[0], LOOK) for line in lines if may_have_secret(line)]
+    """Return a warning for each copied line that may contain a secret. It quotes only the line's first word."""
+    return [Left(line.source, line.words[0], MAY_HAVE_SECRET) for line in lines if may_have_secret(line)]

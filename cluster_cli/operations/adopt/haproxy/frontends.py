@@ -1,4 +1,4 @@
-"""Frontends of haproxy as frontends of the topology."""
+"""Convert the frontends of haproxy to frontends of the topology."""
 
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
@@ -21,10 +21,14 @@ PLAIN = ((), ("if", "!{", "ssl_fc", "}"), ("unless", "{", "ssl_fc", "}"))  # con
 
 @dataclass(frozen=True)
 class Surroundings:
-    """What a frontend refers to. backends, frontends: new names by old ones; addresses: of the machine.
+    """The context that is needed to convert a frontend.
 
-    secure: the frontend for HTTPS to which others can redirect; empty if there is none. client_timeout: of the
-    load balancer.
+    Attributes:
+        backends: The topology name for each original backend name.
+        frontends: The topology name for each original frontend name.
+        addresses: The addresses of the machine.
+        secure: The name of the HTTPS frontend to which other frontends can redirect, or "" if there is none.
+        client_timeout: The client timeout of the whole load balancer.
     """
 
     backends: Mapping[str, str]
@@ -41,14 +45,14 @@ def frontends(section: Section, around: Surroundings, left: list[Left]) -> dict[
     """
     found = distinct(list(binds(section)))
     if not found or not all(bind.port for bind in found):
-        raise CopyError("a frontend has one port")
+        raise CopyError("a frontend needs a single port in each `bind` line")
     notes: list[Left] = []
     heads = list(listening(found, around, notes))
     base, redirect = content(section, around, notes)
     names = names_of(around.frontends[section.name], found)
     ports = {names[bind]: head | (redirect if redirect and not bind.is_secure else base) for bind, head in heads}
     if not all("redirect" in each or each["backend"].value for each in ports.values()):
-        raise CopyError("it has no `default_backend`, or that is copied")
+        raise CopyError("it has no `default_backend`, or that backend is copied too")
     left += notes
     return ports
 
@@ -72,7 +76,10 @@ def listening(
 
 
 def content(section: Section, around: Surroundings, left: list[Left]) -> tuple[dict[str, Any], dict[str, Any]]:
-    """Return where requests go, and where those without TLS are redirected; empty if they are not."""
+    """Return the fields of a frontend that forwards requests, and those of a frontend that redirects to HTTPS.
+
+    The second dictionary is empty if the section does not redirect requests without TLS.
+    """
     section, names = for_clients(section), around.backends
     mode, default = section.last("mode"), section.last("default_backend")
     is_tcp = mode is None or mode.words[1] == "tcp"
@@ -96,7 +103,7 @@ def content(section: Section, around: Surroundings, left: list[Left]) -> tuple[d
 
 
 def for_clients(section: Section) -> Section:
-    """Return a copy of a section with only the lines that are about clients, also inherited ones."""
+    """Return a copy of a section with only its frontend settings, including those inherited from `defaults`."""
     copy = section.copy()
     own = [line for line in section.lines if not is_for_servers(line) and not line.begins("bind")]
     copy.lines, copy.inherited = [*inherited(section, servers=False), *own], []
@@ -104,7 +111,7 @@ def for_clients(section: Section) -> Section:
 
 
 def target(section: Section, default: Line | None, names: Mapping[str, str]) -> From:
-    """Return the backend for requests without a route; None as its value if there is none."""
+    """Return the backend for requests that match no route. The value of the result is None if there is none."""
     if default:
         return From(names.get(default.words[1]), default.source)
     return From(names.get(section.name) if section.kind == "listen" else None, section.source)

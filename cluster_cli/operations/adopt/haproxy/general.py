@@ -24,7 +24,7 @@ def is_statistics(section: Section) -> bool:
 
 
 def client_timeout(sections: Iterable[Section]) -> dict[str, From]:
-    """Return the longest timeout of clients in mode http, with all lines that have it."""
+    """Return the longest `timeout client` of the sections in mode http, with all lines that set this value."""
     found = [line for each in sections if is_http(each) for line in each.lines if line.begins("timeout", "client")]
     if not found:
         return {}
@@ -43,7 +43,8 @@ def is_http(section: Section) -> bool:
 def process(sections: Iterable[Section], left: list[Left], *, own_tls: bool) -> tuple[dict[str, From], list[From]]:
     """Return the fields from `global` sections, and a section with their other lines.
 
-    own_tls: whether only copied sections use TLS. The cluster then sets no defaults for it.
+    `own_tls` is true if only copied sections use TLS. The cluster then sets no TLS defaults, so the
+    `ssl-default-*` lines are copied too.
     """
     found, blocks = {}, []
     for section in (each.copy() for each in sections if each.kind == "global"):

@@ -1,6 +1,6 @@
-"""Which lines of haproxy's `defaults` and `listen` sections are for servers, and which for clients.
+"""Tell the backend settings (for servers) from the frontend settings (for clients) of haproxy.
 
-Both can have the lines of a frontend and those of a backend (haproxy's configuration manual, section 4.1).
+A `defaults` or `listen` section can have both kinds (haproxy's configuration manual, section 4.1).
 """
 
 from collections.abc import Iterable, Sequence
@@ -44,9 +44,9 @@ def is_for_servers(line: Line) -> bool:
 
 
 def inherited(section: Section, servers: bool) -> list[Line]:
-    """Return the lines of the `defaults` section that a section does not replace by its own.
+    """Return the lines of the `defaults` section that a section does not override.
 
-    servers: whether to return those for servers, or those for clients.
+    The result has the backend settings if `servers` is true, and the frontend settings otherwise.
     """
     own = {setting(line) for line in section.lines}
     return [
@@ -63,7 +63,7 @@ def setting(line: Line) -> tuple[str, ...]:
 
 
 def sources_of(lines: Iterable[Line]) -> tuple[SourceLine, ...]:
-    """Return where lines are written."""
+    """Return the node, file and line number of each line."""
     return tuple(line.source for line in lines)
 
 

@@ -1,4 +1,4 @@
-"""Backends that haproxy chooses by host name, as routes of the topology."""
+"""Convert haproxy's rules that choose a backend by host name to routes of the topology."""
 
 import re
 from collections.abc import Mapping
@@ -12,10 +12,10 @@ NAME = re.compile(r"[A-Za-z0-9]([A-Za-z0-9.-]*[A-Za-z0-9])?")
 
 
 def routes(section: Section, names: Mapping[str, str]) -> list[dict[str, Any]]:
-    """Return the routes of a frontend, and remove their lines.
+    """Return the routes of a frontend, and remove their lines from the section.
 
-    In a topology, the most specific route applies, and not the first one. So either all choices become routes, or
-    all of them remain lines.
+    haproxy applies the first matching `use_backend` rule, but a topology applies the most specific route. So
+    either all rules become routes, or all of them remain configuration lines.
     """
     choices = [line for line in section.lines if line.words[0] == "use_backend"]
     acls = {line.words[1]: hosts(line) for line in section.lines if line.words[0] == "acl"}
@@ -32,7 +32,7 @@ def routes(section: Section, names: Mapping[str, str]) -> list[dict[str, Any]]:
 
 
 def hosts(line: Line) -> list[str]:
-    """Return the names of an ACL that compares the requested host with them; empty for other ACLs."""
+    """Return the host names with which an ACL compares the Host header. The list is empty for other ACLs."""
     if len(line.words) < 4 or not HOST.fullmatch(line.words[2]):
         return []
     found = [word for word in line.words[3:] if word != "-i"]
@@ -42,9 +42,12 @@ def hosts(line: Line) -> list[str]:
 def route(
     line: Line, acls: Mapping[str, list[str]], sources: Mapping[str, SourceLine], names: Mapping[str, str]
 ) -> dict[str, Any] | None:
-    """Return the route of a `use_backend` line; None if it depends on more than host names.
+    """Return the route of a `use_backend` line, or None if it depends on more than host names.
 
-    acls, sources: the host names of each ACL, and its line.
+    Args:
+        acls: The host names of each ACL.
+        sources: The line that defines each ACL.
+        names: The topology name for each original backend name.
     """
     if len(line.words) < 4 or line.words[2] != "if" or line.words[1] not in names:
         return None

@@ -34,7 +34,7 @@ PROXIES = frozenset({"frontend", "backend", "listen"})
 
 @dataclass(frozen=True)
 class Line:
-    """A line with its words. text: as it was written, without a comment after it."""
+    """A configuration line, split into words. `text` is the line as written, without a trailing comment."""
 
     words: tuple[str, ...]
     text: str
@@ -47,7 +47,12 @@ class Line:
 
 @dataclass
 class Section:
-    """A section. inherited: lines of the `defaults` section that applies; template: its name after `from`."""
+    """A section of haproxy's configuration.
+
+    Attributes:
+        inherited: The lines of the `defaults` section that applies to this section.
+        template: The name of that `defaults` section, if the header selects it with `from`.
+    """
 
     kind: str
     name: str
@@ -57,7 +62,7 @@ class Section:
     template: str = ""
 
     def copy(self) -> "Section":
-        """Return a section whose lines can be taken separately."""
+        """Return a copy from which lines can be removed without changing this section."""
         return Section(self.kind, self.name, self.source, list(self.lines), self.inherited, self.template)
 
     def has(self, *words: str) -> bool:

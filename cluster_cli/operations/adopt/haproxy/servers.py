@@ -17,7 +17,12 @@ INTERVAL, FALL = "2000", "3"  # haproxy's defaults of `inter` and `fall`
 
 @dataclass(frozen=True)
 class Server:
-    """A server line. options: the parameters that the topology has no field for."""
+    """A `server` line of a backend.
+
+    Attributes:
+        settings: The parameters for which the topology has fields.
+        options: The other parameters, as text.
+    """
 
     name: str
     address: str
@@ -28,7 +33,7 @@ class Server:
 
 
 def server(line: Line, defaults: Iterable[Line]) -> Server:
-    """Return a server with the parameters of the `default-server` lines."""
+    """Parse a `server` line, and apply the parameters of the `default-server` lines to it."""
     address, _, port = line.words[2].rpartition(":") if ":" in line.words[2] else (line.words[2], "", "")
     words = [word for each in defaults for word in each.words[1:]] + list(line.words[3:])
     settings, options = parameters(words)
@@ -54,7 +59,10 @@ def parameters(words: list[str]) -> tuple[dict[str, str], str]:
 def entry(found: Server, port: int, nodes: Mapping[str, str], check: Mapping[str, str]) -> dict[str, Any]:
     """Return the entry of a server in the topology.
 
-    port: of the backend; nodes: names by address; check: settings of the backend's health check.
+    Args:
+        port: The port of the backend.
+        nodes: The node name for each IP address.
+        check: The settings of the backend's health check.
     """
     where = {"node": nodes[found.address]} if found.address in nodes else {"address": found.address}
     weight = found.settings.get("weight", "1")
@@ -68,7 +76,7 @@ def entry(found: Server, port: int, nodes: Mapping[str, str], check: Mapping[str
 
 
 def other_checks(found: Server, check: Mapping[str, str]) -> Iterator[str]:
-    """Yield the parameters of a server that is checked in another way than the first one."""
+    """Yield the health check parameters in which a server differs from `check`, the settings of its backend."""
     if check.get("check") and not found.settings.get("check"):
         yield "no-check"
     elif check.get("check"):
@@ -87,7 +95,10 @@ def entries(servers: Iterable[Server], port: int, nodes: Mapping[str, str]) -> d
 
 
 def timing(servers: Iterable[Server], limit: Line | None) -> dict[str, Any]:
-    """Return the times of health checks. limit: the line `timeout check`; haproxy's default is the interval."""
+    """Return the timing fields of a health check.
+
+    `limit` is the `timeout check` line. Without that line, haproxy uses the check interval as the timeout.
+    """
     first = next((each.settings for each in servers if each.settings.get("check")), {})
     interval = duration(first.get("inter", INTERVAL))
     fall, rise = int(first.get("fall", FALL)), int(first.get("rise", "2"))

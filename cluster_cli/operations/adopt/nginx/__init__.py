@@ -1,1 +1,1 @@
-"""Express nginx as a load balancer in a topology."""
+"""Convert the load balancer configuration of nginx to a topology."""

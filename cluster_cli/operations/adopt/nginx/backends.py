@@ -1,4 +1,4 @@
-"""Upstreams of nginx, and addresses after `proxy_pass`, as backends of the topology."""
+"""Convert the targets of nginx's `proxy_pass`, which are upstreams or addresses, to backends of the topology."""
 
 import re
 from collections.abc import Mapping
@@ -22,7 +22,14 @@ PORTS = {"http": 80, "https": 443}
 
 @dataclass
 class Backends:
-    """The backends that locations lead to. upstreams: by name; nodes: names by address."""
+    """Collects the backends to which locations forward requests.
+
+    Attributes:
+        upstreams: The `upstream` blocks by name.
+        nodes: The node name for each IP address.
+        left: Receives the configuration lines that the user must review.
+        found: The backends that have been added so far, by name.
+    """
 
     upstreams: Mapping[str, Directive]
     nodes: Mapping[str, str]
@@ -30,16 +37,16 @@ class Backends:
     found: dict[str, dict[str, Any]] = field(default_factory=dict)
 
     def add(self, location: Directive, outer: list[Directive], mode: str = "http") -> str:
-        """Return the name of the backend of a location. Raises CopyError if the topology cannot express it.
+        """Add the backend of a location, and return its name. Raises CopyError if the topology cannot express it.
 
-        outer: directives of the server that apply to all its locations.
+        `outer` has the directives of the enclosing `server` block that apply to all its locations.
         """
         passes = location.all("proxy_pass")
         if not passes:
-            raise CopyError("it does more than pass requests on")
+            raise CopyError("it has a block without `proxy_pass`")
         target = TARGET.fullmatch(passes[0].args[0])
         if target is None or target["uri"] or "$" in passes[0].args[0]:
-            raise CopyError("it changes the path of requests, or the server depends on the request")
+            raise CopyError("its `proxy_pass` changes the path of requests, or contains a variable")
         entry = self.servers(passes[0], target, mode) | settings(location, outer, mode, self.left)
         base = name = valid_name(target["host"], "backend")
         number = 2
@@ -56,7 +63,7 @@ class Backends:
         rows = upstream.all("server") if upstream else [Directive("server", (line.args[0],), None, line.source)]
         places = [TARGET.fullmatch(row.args[0]) for row in rows]
         if not all(place and is_address(place["host"].strip("[]")) for place in places):
-            raise CopyError("its servers need IP addresses")
+            raise CopyError("its upstream servers are not all given as IP addresses")
         hosts = [(place["host"].strip("[]"), int(place["port"] or default)) for place in places if place]
         return {
             "port": From(hosts[0][1], rows[0].source, (line.source,)),
@@ -80,7 +87,7 @@ class Backends:
 
 
 def balance(upstream: Directive | None) -> dict[str, From]:
-    """Return how an upstream chooses a server. Raises CopyError if a topology has no field for it."""
+    """Return the field `balance` of an upstream. Raises CopyError for a directive that has no topology field."""
     found: dict[str, From] = {}
     for line in (upstream.block or ()) if upstream else ():
         if line.words in BALANCES:

@@ -1,4 +1,4 @@
-"""nginx on one machine as a load balancer of the topology."""
+"""Convert the nginx configuration of one machine to a load balancer of the topology."""
 
 import re
 from collections.abc import Mapping, Sequence
@@ -21,14 +21,14 @@ HTTPS_PORT = 443
 
 
 def nginx_balancer(files: Mapping[str, str], addresses: Addresses) -> Balancer | None:
-    """Return nginx as a load balancer; None if it passes no requests to other machines.
+    """Convert nginx's configuration to a load balancer. Return None if it forwards nothing to other machines.
 
-    Servers that do more than pass requests are copied.
+    `server` blocks that do more than forward requests are copied unchanged to `config`.
     """
     left: list[Left] = []
     main = read(addresses.node, files, left)
     http, stream = inner(main, "http"), inner(main, "stream")
-    if not leads_away([*http, *stream], addresses):
+    if not forwards_to_other_machines([*http, *stream], addresses):
         return None
     backends = Backends({each.args[0]: each for each in http if each.name == "upstream"}, addresses.nodes, left)
     found, copied = sites(http, backends, addresses)
@@ -36,7 +36,7 @@ def nginx_balancer(files: Mapping[str, str], addresses: Addresses) -> Balancer |
     fronts = {name_of(port): each for port, each in (found | passed).items()}
     used = used_backends(fronts)
     kept = {name: each for name, each in (backends.found | more).items() if name in used}
-    own = [each for each in http if is_own(each)]
+    own = [each for each in http if must_be_copied(each)]
     own += with_upstreams(copied, own if copied else [], backends.upstreams)
     left += possible_secrets(own)
     settings = {"engine": "nginx", "frontends": fronts, "backends": kept, **config(own)}
@@ -47,14 +47,18 @@ def nginx_balancer(files: Mapping[str, str], addresses: Addresses) -> Balancer |
 def sites(
     http: Sequence[Directive], backends: Backends, addresses: Addresses
 ) -> tuple[dict[int, dict[str, Any]], list[Directive]]:
-    """Return the frontends by port, and the servers that must be copied."""
+    """Return the frontends by port, and the `server` blocks that must be copied to `config`."""
     known = list(servers(http, addresses, backends.left))
     first, _ = frontends(known, Backends(backends.upstreams, backends.nodes, []), addresses, "")
     return frontends(known, backends, addresses, name_of(HTTPS_PORT) if HTTPS_PORT in first else "")
 
 
 def forgotten(main: Sequence[Directive], settings: Mapping[str, Any], left: Sequence[Left]) -> list[Left]:
-    """Return all directives that are neither used, nor covered, nor part of a server in the list."""
+    """Return the directives that would be lost unnoticed.
+
+    These directives are not in the topology, do not match a setting that the cluster makes anyway, and are not in
+    `left`, either by themselves or as part of a `server` block.
+    """
     listed = {row.source for row in left}
     whole = [each for each in everything(main) if each.name == "server" and each.source in listed]
     known = {source for each in whole for source in each.sources}
@@ -69,15 +73,15 @@ def inner(main: Sequence[Directive], name: str) -> list[Directive]:
     return [each for block in main if block.name == name for each in block.block or ()]
 
 
-def is_own(line: Directive) -> bool:
+def must_be_copied(line: Directive) -> bool:
     """Return whether a directive of `http` must be copied."""
     return not (
         line.name in ("server", "upstream", "access_log", "error_log") or is_inherited(line) or is_covered(line)
     )
 
 
-def leads_away(lines: Sequence[Directive], addresses: Addresses) -> bool:
-    """Return whether a request can go to another machine. Otherwise, nginx is the web server of this one."""
+def forwards_to_other_machines(lines: Sequence[Directive], addresses: Addresses) -> bool:
+    """Return whether nginx can forward a request to another machine. If not, it is only a local web server."""
     upstreams = {each.args[0]: each for each in lines if each.name == "upstream"}
     for line in (each for each in everything(lines) if each.name.endswith("_pass") and each.args):
         target = TARGET.fullmatch(line.args[0])
@@ -92,26 +96,31 @@ def leads_away(lines: Sequence[Directive], addresses: Addresses) -> bool:
 
 
 def is_here(host: str, addresses: Addresses) -> bool:
-    """Return whether a server is on this machine: by a local address, its own one, or a socket."""
+    """Return whether an upstream host is this machine: a loopback address, its own address, or a Unix socket."""
     return is_local(host) or host in ("", "unix") or addresses.nodes.get(host) == addresses.node
 
 
 def everything(lines: Sequence[Directive]) -> list[Directive]:
-    """Return directives with all those in their braces."""
+    """Return these directives and, recursively, all directives in their blocks."""
     return [found for line in lines for found in (line, *everything(line.block or ()))]
 
 
 def name_of(port: int) -> str:
-    """Return the name of a frontend, because a port of nginx has none."""
+    """Return the frontend name for a port. nginx itself has no names for ports."""
     return f"port-{port}"
 
 
 def frontends(
     known: Sequence[Directive], backends: Backends, addresses: Addresses, secure: str
 ) -> tuple[dict[int, dict[str, Any]], list[Directive]]:
-    """Return the frontends by port, and the servers that must be copied.
+    """Return the frontends by port, and the `server` blocks that must be copied to `config`.
 
-    A server that must be copied for one port is copied for all its ports, with the other servers of these.
+    If a block must be copied for one port, it is copied for all its ports, and so are the other blocks on those
+    ports.
+
+    Args:
+        known: All `server` blocks.
+        secure: The name of the HTTPS frontend, or "" if there is none.
     """
     ports, found = by_port(known), dict[int, dict[str, Any]]()
     reasons, notes = dict[int, str](), dict[int, list[Left]]()
@@ -124,7 +133,7 @@ def frontends(
     while together := [port for port in found if shares(ports[port], [ports[each] for each in reasons])]:
         for port in together:
             del found[port]
-            reasons[port] = "a site also uses another port that is copied"
+            reasons[port] = "one of its `server` blocks also listens on a port that is copied"
     backends.left += [note for port in found for note in notes[port]]
     backends.left += [
         Left(ports[port][0][0].source, f"server of port {port}", f"it is copied as it is: {why}")
@@ -134,19 +143,22 @@ def frontends(
 
 
 def shares(rows: Sequence[Row], others: Sequence[Sequence[Row]]) -> bool:
-    """Return whether a server of a port also belongs to one of the other ports."""
+    """Return whether a `server` block in `rows` also listens on one of the ports in `others`."""
     return any(server is row[0] for server, _ in rows for other in others for row in other)
 
 
 def with_upstreams(
     servers: Sequence[Directive], others: Sequence[Directive], upstreams: Mapping[str, Directive]
 ) -> list[Directive]:
-    """Return servers, after the upstreams that they name. others: that can also name some, such as `map`."""
+    """Return `server` blocks, preceded by the `upstream` blocks that they refer to.
+
+    `others` are further directives that can refer to an upstream, for example `map`.
+    """
     words = set(re.split(r"[^\w.-]+", " ".join(each.text() for each in (*others, *servers))))
     return [each for name, each in upstreams.items() if name in words] + list(servers)
 
 
 def opened(copied: Sequence[Directive], found: Mapping[int, Any]) -> dict[int, SourceLine]:
-    """Return the ports of copied servers, which the firewall must open."""
+    """Return the ports of copied `server` blocks, which the firewall must open."""
     listens = [(port, each) for port, rows in by_port(copied).items() for _, own in rows for each in own]
     return {port: each.line.source for port, each in listens if port not in found and not is_local(each.address)}

@@ -1,4 +1,8 @@
-"""Directives of nginx for which the cluster sets the same or a stricter value, or that have no effect there."""
+"""Find the directives of nginx that are covered, and those that may contain a secret.
+
+A directive is "covered" if it need not be copied: the cluster sets the same or a stricter value anyway, or the
+directive has no effect in the cluster.
+"""
 
 from collections.abc import Iterable, Iterator
 
@@ -6,7 +10,7 @@ from cluster_cli.operations.adopt.nginx.directives import Directive
 from cluster_cli.operations.adopt.source import Left
 
 CONTAINERS = ("http", "server", "location", "upstream", "events", "stream")
-# The cluster chooses these, whatever the value was.
+# The cluster sets these directives itself, whatever their values were.
 CHOSEN = frozenset(
     [
         *("pid", "worker_processes", "worker_rlimit_nofile", "multi_accept", "use", "server_tokens", "sendfile"),
@@ -29,19 +33,18 @@ SAME = frozenset(
         *("proxy_set_header Connection ", "proxy_set_header Connection $http_connection"),
     ]
 )
-FOR_FILES = ("root", "index", "default_type", "autoindex", "try_files")  # without effect if requests are passed on
+FOR_FILES = ("root", "index", "default_type", "autoindex", "try_files")  # no effect if requests are forwarded
 MODULES = "/etc/nginx/modules-enabled/"
-MOST_CONNECTIONS = (
-    8000  # `max_connections` is 4000 by default, and each needs one to the client and one to a server
-)
+# `max_connections` is 4000 by default, and nginx counts each twice: the client side and the upstream side.
+MOST_CONNECTIONS = 8000
 LOGS = {"access_log": "/var/log/nginx/access.log", "error_log": "/var/log/nginx/error.log"}
 ONLY_ERRORS = "the cluster logs errors to /var/log/nginx; for more, add the line to `config` of the frontends"
 SECRETS = ("authorization", "key ", "api-key", "token", "secret", "passw", "credential")
-LOOK = "it is copied to the topology; if it has a secret, remove it before others can read the file"
+MAY_HAVE_SECRET = "it is copied to the topology; if it has a secret, remove it before others can read the file"
 
 
 def is_covered(line: Directive) -> bool:
-    """Return whether the cluster sets the same."""
+    """Return whether the cluster makes the same setting anyway."""
     if line.name in LOGS:
         return line.args[0] == LOGS[line.name]
     if line.name == "ssl_ciphers":  # a general list, or one that also has the cluster's ciphers
@@ -63,12 +66,12 @@ def leaves(lines: Iterable[Directive]) -> Iterator[Directive]:
 
 
 def possible_secrets(lines: Iterable[Directive]) -> list[Left]:
-    """Return the copied directives in which a secret is likely. Their values are not repeated."""
-    return [Left(line.source, line.name, LOOK) for line in leaves(lines) if may_have_secret(line)]
+    """Return a warning for each copied directive that may contain a secret. It does not quote the value."""
+    return [Left(line.source, line.name, MAY_HAVE_SECRET) for line in leaves(lines) if may_have_secret(line)]
 
 
 def may_have_secret(line: Directive) -> bool:
-    """Return whether a secret is likely in a directive. Names of files and variables are none."""
+    """Return whether a directive is likely to contain a secret. File names and variables are not secrets."""
     value = line.args[-1] if line.args else ""
     return value[:1] not in ("/", "$", "") and any(word in f"{line.words.lower()} " for word in SECRETS)
 

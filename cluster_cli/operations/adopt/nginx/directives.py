@@ -1,4 +1,4 @@
-"""The directives of nginx's configuration files, with those of included files in their place."""
+"""Parse nginx's configuration files into directives. An `include` is replaced by the included directives."""
 
 import fnmatch
 import itertools
@@ -17,7 +17,7 @@ DEEPEST = 10  # levels of includes
 
 @dataclass(frozen=True)
 class Directive:
-    """A directive with its arguments. block: those in its braces; None without braces."""
+    """A directive with its arguments. `block` has the directives in its braces, or is None without braces."""
 
     name: str
     args: tuple[str, ...]
@@ -25,17 +25,17 @@ class Directive:
     source: SourceLine
 
     def all(self, name: str) -> list["Directive"]:
-        """Return the directives with this name in its braces."""
+        """Return the directives with this name in the block of this directive."""
         return [each for each in self.block or () if each.name == name]
 
     @property
     def sources(self) -> tuple[SourceLine, ...]:
-        """Return its line, and those of the directives in its braces."""
+        """Return the source line of this directive, and those of all directives in its block."""
         return (self.source, *(source for each in self.block or () for source in each.sources))
 
     @property
     def words(self) -> str:
-        """Return its first line, for messages."""
+        """Return the name and the arguments as one line, without the block."""
         return " ".join([self.name, *self.args])
 
     def text(self) -> str:
@@ -80,7 +80,14 @@ def expanded(
     depth: int,
     numbers: Iterator[int],
 ) -> Iterator[Directive]:
-    """Yield directives with those of included files. numbers: for directives on the same line."""
+    """Yield directives, with each `include` replaced by the included directives.
+
+    Args:
+        parsed: The directives of every file, by path.
+        path: The file that `directives` come from.
+        depth: How many more levels of includes are followed.
+        numbers: A counter that tells directives on the same line apart.
+    """
     for each in directives:
         if each["directive"] == "include" and depth:
             for included in matching(parsed, each["args"][0]):

@@ -1,4 +1,7 @@
-"""Servers of nginx as frontends of the topology."""
+"""Convert the `server` blocks of nginx to frontends of the topology.
+
+All `server` blocks on one port become one frontend. In the code, a "site" is such a block.
+"""
 
 import re
 from collections.abc import Sequence
@@ -26,14 +29,19 @@ FOR_REQUESTS = (  # without effect on a redirect
     *("client_max_body_size", "client_body_timeout", "client_header_timeout", "keepalive_timeout"),
     "send_timeout",
 )
-Row = tuple[Directive, list[Listen]]
+Row = tuple[Directive, list[Listen]]  # a `server` block, and its `listen` lines for one port
 
 
 def frontend(rows: Sequence[Row], backends: Backends, addresses: Addresses, secure: str) -> dict[str, Any]:
     """Return the frontend of a port.
 
-    rows: its servers, with their `listen` lines. secure: the frontend for HTTPS; empty if there is none. Raises
-    CopyError if one of the servers does more than pass requests to backends.
+    Raises CopyError if one of the `server` blocks does more than forward requests to backends.
+
+    Args:
+        rows: The `server` blocks that listen on the port, each with its `listen` lines for that port.
+        backends: Receives the backends to which the blocks forward requests.
+        addresses: The addresses of the machine.
+        secure: The name of the HTTPS frontend to which this frontend can redirect, or "" if there is none.
     """
     rows = sorted(rows, key=lambda row: not any("default_server" in each.line.args for each in row[1]))
     sites = [server for server, _ in rows]
@@ -56,17 +64,20 @@ def frontend(rows: Sequence[Row], backends: Backends, addresses: Addresses, secu
 
 
 def listening(rows: Sequence[Row], addresses: Addresses, left: list[Left]) -> dict[str, Any]:
-    """Return the port and the address of a frontend. `tls` only says that clients use it."""
+    """Return the fields for the port and the address of a frontend.
+
+    If clients use TLS, the result also has the marker `tls: True`. The caller replaces it with the TLS settings.
+    """
     sites, found = [server for server, _ in rows], [each for _, own in rows for each in own]
     unknown = [word for each in found for word in each.line.args[1:] if word not in LISTEN]
     if unknown:
         raise CopyError(f"a frontend has no field for `{unknown[0]}` of `listen`")
     try:
         fields = [addresses.field(each.address, each.line.source, left) for each in found]
-    except OmitError as error:  # servers() has left these out
+    except OmitError as error:  # not expected: servers() has already removed such `listen` lines
         raise CopyError(str(error)) from error
     if any(each != fields[0] for each in fields) or len({each.is_secure for each in found}) > 1:
-        raise CopyError("its sites listen on different addresses, or only some use TLS")
+        raise CopyError("its `server` blocks listen on different addresses, or only some use TLS")
     names = [line.source for site in sites for line in site.all("server_name")]
     sources = (*(each.line.source for each in found), *names)
     tls = {"tls": True} if found[0].is_secure else {}
@@ -74,12 +85,15 @@ def listening(rows: Sequence[Row], addresses: Addresses, left: list[Left]) -> di
 
 
 def own_lines(sites: Sequence[Directive], left: list[Left]) -> dict[str, From]:
-    """Return the directives that all sites have. Raises CopyError if they differ."""
-    known = [[line for line in site.block or () if is_own(line)] for site in sites]
+    """Return the frontend's `config` field, with the directives that have no field of their own.
+
+    Raises CopyError if these directives differ between the `server` blocks, or if a block answers with `return`.
+    """
+    known = [[line for line in site.block or () if must_be_copied(line)] for site in sites]
     if any([line.text() for line in lines] != [line.text() for line in known[0]] for lines in known):
-        raise CopyError("its sites have different settings")
+        raise CopyError("its `server` blocks have different settings")
     if any(answers(site) for site in sites):
-        raise CopyError("it does more than pass requests on")
+        raise CopyError("it answers requests itself with `return`")
     logs = [line for site in sites for line in site.block or () if line.name in LOGS and not is_covered(line)]
     left += [Left(line.source, line.words, ONLY_ERRORS) for line in logs]
     left += possible_secrets(known[0])
@@ -88,8 +102,8 @@ def own_lines(sites: Sequence[Directive], left: list[Left]) -> dict[str, From]:
     return {name: From(each.value, each.source, more) for name, each in found.items()}
 
 
-def is_own(line: Directive) -> bool:
-    """Return whether a directive of a server must be copied to its frontend."""
+def must_be_copied(line: Directive) -> bool:
+    """Return whether a directive of a `server` block must be copied to the `config` field of its frontend."""
     return not (line.name in FIELDS or line.name in LOGS or is_outer(line) or is_covered(line))
 
 
@@ -102,7 +116,8 @@ def locations(server: Directive, backends: Backends) -> dict[str, From]:
             raise CopyError(f"a route cannot express `{each.words}`")
         if not each.args[0].endswith("/") and any(is_rule(line) for line in each.block or ()):
             raise CopyError(
-                f"a route {each.args[0]} would not include {each.args[0]}.php, and there are rules for it"
+                f"the rules in `{each.words}` also apply to paths such as {each.args[0]}.php, "
+                "which a route would not match"
             )
         found[each.args[0]] = From(backends.add(each, outer), each.source)
     if "/" not in found:
@@ -111,21 +126,25 @@ def locations(server: Directive, backends: Backends) -> dict[str, From]:
 
 
 def is_rule(line: Directive) -> bool:
-    """Return whether a directive can refuse or change requests. A path must not lose it."""
+    """Return whether a directive can refuse or change requests.
+
+    A route matches fewer paths than a `location` without a trailing slash. The remaining paths would bypass such a
+    directive, so a `location` of that kind cannot become a route if it has one.
+    """
     return not (line.name.startswith("proxy_") or line.name in ("add_header", *LOGS, *FOR_FILES))
 
 
 def answers(server: Directive) -> list[Directive]:
-    """Return the `return` directives of a server that apply to all requests."""
+    """Return the `return` directives of a `server` block that apply to all requests."""
     only = server.all("location")
     inner = only[0].all("return") if len(only) == 1 and only[0].args == ("/",) else []
     return [*server.all("return"), *inner]
 
 
 def is_redirect(server: Directive) -> bool:
-    """Return whether a server redirects all requests to HTTPS, and does nothing else."""
+    """Return whether a `server` block redirects all requests to HTTPS, and does nothing else."""
     found = answers(server)
-    lines = [line for line in server.block or () if is_own(line) and line.name not in FOR_REQUESTS]
+    lines = [line for line in server.block or () if must_be_copied(line) and line.name not in FOR_REQUESTS]
     locations = server.all("location")
     alone = not locations or (
         len(locations) == 1 and locations[0].args == ("/",) and len(locations[0].block or ()) == 1

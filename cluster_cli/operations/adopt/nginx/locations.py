@@ -1,4 +1,4 @@
-"""Settings of nginx's locations, as fields and own lines of a backend."""
+"""Convert the settings of nginx's locations to the fields of a backend, including its `config` field."""
 
 from collections.abc import Iterator, Sequence
 from typing import Any
@@ -25,14 +25,13 @@ SET = frozenset(  # the cluster sets them for each backend, and nginx accepts th
     ]
 )
 IN_FIELDS = "the cluster sets it; see `server_timeout` and `retries` of the backend"
-OUTER = (
-    "add_header",
-    "error_page",
-)  # nginx ignores those of a server if a location has one, as the cluster's have
+# nginx ignores these directives of a `server` block if a location has one of the same name, as the locations that
+# the cluster generates do. So they are moved to the backends.
+OUTER = ("add_header", "error_page")
 
 
 def is_outer(line: Directive) -> bool:
-    """Return whether a directive of a server belongs to the backends of its locations."""
+    """Return whether a directive of a `server` block must move to the backends of its locations."""
     return line.name.startswith("proxy_") or line.name in OUTER
 
 
@@ -55,7 +54,7 @@ def settings(location: Directive, outer: Sequence[Directive], mode: str, left: l
 
 
 def effective(location: Directive, outer: Sequence[Directive]) -> Iterator[Directive]:
-    """Yield the directives that apply to a location. It inherits those of which it has none itself."""
+    """Yield the directives that apply to a location: its own, and those in `outer` that it does not override."""
     names = {line.name for line in location.block or ()}
     yield from (line for line in outer if line.name not in names)
     yield from location.block or ()
@@ -71,7 +70,7 @@ def refuse(line: Directive) -> None:
 
 
 def config(lines: Sequence[Directive]) -> dict[str, From]:
-    """Return directives as `config`, with the sources of all."""
+    """Return a `config` field with the text of these directives. It records the source lines of all of them."""
     if not lines:
         return {}
     sources = tuple(source for line in lines for source in line.sources)

@@ -1,4 +1,4 @@
-"""Names and certificates of the sites that share a port of nginx."""
+"""Host names and certificates of the `server` blocks ("sites") that share a port of nginx."""
 
 import posixpath
 import re
@@ -19,9 +19,9 @@ def host_names(site: Directive, default: Directive) -> list[str]:
     names = [name for line in site.all("server_name") for name in line.args]
     others = [name for line in default.all("server_name") for name in line.args if name not in ("_", "")]
     if not names or not all(NAME.fullmatch(name) for name in names):
-        raise CopyError("a site has no name, or a pattern")
+        raise CopyError("a `server` block has no `server_name`, or one that is a pattern")
     if others and any(name.startswith("*") for name in names):
-        raise CopyError("the names of its sites overlap")
+        raise CopyError("the names of its `server` blocks overlap")
     return names
 
 
@@ -31,22 +31,28 @@ def tls(sites: Sequence[Directive], left: list[Left]) -> dict[str, Any]:
     others = [{"names": host_names(site, sites[0]), **files([site], left)} for site in sites if site not in same]
     versions = [[line for line in site.all("ssl_protocols") if not is_covered(line)] for site in sites]
     if len({bool(lines) for lines in versions}) > 1:
-        raise CopyError("its sites accept different versions of TLS")
+        raise CopyError("its `server` blocks accept different versions of TLS")
     new = [line.source for lines in versions for line in lines]
     minimum = {"minimum": From("1.3", new[0], tuple(new))} if new else {}
     return files(same, left) | ({"certificates": others} if others else {}) | minimum
 
 
 def certificate(site: Directive) -> tuple[str, ...]:
-    """Return the file of a site's certificate. Raises CopyError if it has several, or none."""
+    """Return the paths of a site's certificate and key.
+
+    Raises CopyError if it has several certificates, or none.
+    """
     found = tuple(line.args[0] for name in CERTIFICATE for line in site.all(name))
     if len(found) != 2 or any("$" in path or ":" in path for path in found):
-        raise CopyError("a site has several certificates, or none")
+        raise CopyError("a `server` block has several certificates, or none")
     return found
 
 
 def files(sites: Sequence[Directive], left: list[Left]) -> dict[str, From]:
-    """Return the copies of the certificate and the key that these sites have."""
+    """Return the fields `certificate` and `key`, with the paths of the local copies.
+
+    The sites share these files.
+    """
     found = {}
     for field, name in {"certificate": "ssl_certificate", "key": "ssl_certificate_key"}.items():
         lines = [line for site in sites for line in site.all(name)]

@@ -1,4 +1,4 @@
-"""Servers of nginx with the directives that they inherit, and the ports on which they listen."""
+"""The `server` blocks of nginx, with the directives that they inherit and the ports on which they listen."""
 
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
@@ -7,7 +7,8 @@ from cluster_cli.operations.adopt.listening import Addresses
 from cluster_cli.operations.adopt.nginx.directives import Directive
 from cluster_cli.operations.adopt.source import CopyError, Left, OmitError
 
-# The cluster sets these in its own `http` block, or they must not apply to its own servers.
+# These directives of the `http` block are moved into each `server` block. Either the cluster sets them in its own
+# `http` block, or they must not apply to the `server` blocks that the cluster generates.
 INHERITED = frozenset(
     [
         *("client_max_body_size", "client_body_timeout", "client_header_timeout", "send_timeout", "add_header"),
@@ -17,12 +18,12 @@ INHERITED = frozenset(
     ]
 )
 ONLY_HTTP = ("proxy_cache_path", "proxy_headers_hash_max_size", "proxy_headers_hash_bucket_size")
-ACCESS = ("allow", "deny")  # a server with one of them inherits none
+ACCESS = ("allow", "deny")  # a `server` block with either directive inherits neither
 
 
 @dataclass(frozen=True)
 class Listen:
-    """A port of a server, with the parameters of its line."""
+    """An address and a port on which a `server` block listens, with the `listen` directive."""
 
     address: str
     port: int
@@ -35,12 +36,12 @@ class Listen:
 
 
 def is_inherited(line: Directive) -> bool:
-    """Return whether servers get a directive of `http` as their own."""
+    """Return whether a directive of the `http` block is moved into each `server` block."""
     return line.name in INHERITED or (line.name.startswith("proxy_") and line.name not in ONLY_HTTP)
 
 
 def servers(http: Sequence[Directive], addresses: Addresses, left: list[Left]) -> Iterator[Directive]:
-    """Yield the servers with inherited directives, and without addresses that only one node has."""
+    """Yield the `server` blocks with inherited directives, and without addresses that only one node has."""
     common = [line for line in http if is_inherited(line)]
     for server in (each for each in http if each.name == "server"):
         own = {line.name for line in server.block or ()}
@@ -66,7 +67,7 @@ def of_one_node(server: Directive, addresses: Addresses) -> Iterator[Left]:
 
 
 def listens(server: Directive) -> Iterable[Listen]:
-    """Yield the ports of a server. Without `listen`, it is port 80."""
+    """Yield the addresses and ports of a `server` block. Without `listen`, nginx uses port 80."""
     for line in server.all("listen") or [Directive("listen", ("80",), None, server.source)]:
         address, _, port = line.args[0].rpartition(":")
         if port.isdigit():
@@ -76,7 +77,7 @@ def listens(server: Directive) -> Iterable[Listen]:
 
 
 def by_port(found: Iterable[Directive]) -> dict[int, list[tuple[Directive, list[Listen]]]]:
-    """Return the servers of each port, with their `listen` lines for it."""
+    """Return the `server` blocks of each port, each with its `listen` lines for that port."""
     ports: dict[int, list[tuple[Directive, list[Listen]]]] = {}
     for server in found:
         own = list(listens(server))

@@ -1,4 +1,4 @@
-"""TCP connections that nginx passes on, as frontends of the topology."""
+"""Convert the `stream` block of nginx, which forwards TCP connections, to frontends of the topology."""
 
 from collections.abc import Sequence
 from typing import Any
@@ -14,7 +14,7 @@ from cluster_cli.operations.adopt.source import CopyError, From, Left
 def streams(
     stream: Sequence[Directive], addresses: Addresses, left: list[Left]
 ) -> tuple[dict[int, dict[str, Any]], dict[str, Any]]:
-    """Return the frontends by port, and the backends. Other servers are left out."""
+    """Return the frontends by port, and the backends. `server` blocks that cannot be converted are left out."""
     upstreams = {each.args[0]: each for each in stream if each.name == "upstream"}
     backends = Backends(upstreams, addresses.nodes, left)
     found = {}

@@ -1,11 +1,13 @@
 """Print the configuration of this machine and of its load balancers and databases, as JSON. It changes nothing.
 
-name, time_zone, locale   of the machine
-addresses                 [interface, address with prefix] of every interface except lo
-host_key                  the public SSH host key
-files                     configuration files with their text, by program. Included files follow the file that
-                          includes them.
-statuses                  HTTP status of the last health check of each backend of haproxy
+The output has these keys:
+
+name, time_zone, locale   The host name, the time zone and the locale of the machine.
+addresses                 A pair [interface, address with prefix] for every address, except those of lo.
+host_key                  The public SSH host key.
+files                     For each program, the text of its configuration files by path. Included files follow
+                          the file that includes them.
+statuses                  The HTTP status of the last health check of each backend of haproxy.
 """
 
 import csv
@@ -27,7 +29,8 @@ INCLUDES = {
     "keepalived": r"^\s*include\s+(\S+)",
     "mysql": r"^\s*!include(?:dir)?\s+(\S+)",
 }
-RELATIVE_TO = {"nginx": "/etc/nginx"}  # other programs use the directory of the file with the line
+# Relative includes start in this directory. For other programs, they start in the directory of the including file.
+RELATIVE_TO = {"nginx": "/etc/nginx"}
 
 
 def output(*words: str) -> str:
@@ -69,7 +72,10 @@ def haproxy_files() -> "dict[str, str]":
 
 
 def statuses(configuration: "dict[str, str]") -> "dict[str, int]":
-    """Return the status of a healthy server of each backend (haproxy's management guide, "show stat")."""
+    """Return for each backend the HTTP status with which a healthy server answered its last health check.
+
+    See haproxy's management guide, "show stat".
+    """
     path = re.search(r"^\s*stats\s+socket\s+(/\S+)", "\n".join(configuration.values()), re.MULTILINE)
     try:
         with socket.socket(socket.AF_UNIX) as connection:
@@ -103,8 +109,8 @@ def addresses() -> "list[list[str]]":
     ]
 
 
-def look() -> "dict[str, object]":
-    """Return the document."""
+def report() -> "dict[str, object]":
+    """Return the JSON document that this program prints."""
     key = Path("/etc/ssh/ssh_host_ed25519_key.pub")
     zone = os.path.realpath("/etc/localtime").partition("zoneinfo/")[2]
     lang = re.search(r"^LANG=(\S+)", output("cat", "/etc/default/locale", "/etc/locale.conf"), re.MULTILINE)
@@ -120,4 +126,4 @@ def look() -> "dict[str, object]":
 
 
 if __name__ == "__main__":
-    print(json.dumps(look()))
+    print(json.dumps(report()))

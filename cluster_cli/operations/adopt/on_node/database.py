@@ -1,8 +1,10 @@
 """Print how the database server of this machine replicates, as JSON. It changes nothing.
 
-version   of the server; empty if none runs or root cannot log in over its socket
-sources   host names or addresses of the servers that it follows
-cluster   UUID of its Galera cluster, or the name of its MySQL group; empty for none
+The output has these keys:
+
+version   The server's version. It is empty if no server runs, or if root cannot log in over the socket.
+sources   The host names or addresses of the servers from which it replicates.
+cluster   The UUID of its Galera cluster or the name of its MySQL group. It is empty if there is neither.
 """
 
 import json
@@ -24,8 +26,8 @@ def answer(client: "tuple[str, ...]", statement: str, *options: str) -> str:
     return done.stdout if done.returncode == 0 else ""
 
 
-def look() -> "dict[str, object]":
-    """Return the document."""
+def report() -> "dict[str, object]":
+    """Return the JSON document that this program prints."""
     for number, client in enumerate(CLIENTS):
         version = answer(client, "SELECT VERSION()", "-BN").strip()
         if version and ("MariaDB" in version) == (number == 0):
@@ -37,4 +39,4 @@ def look() -> "dict[str, object]":
 
 
 if __name__ == "__main__":
-    print(json.dumps(look()))
+    print(json.dumps(report()))
