@@ -321,7 +321,7 @@ def test_a_node_with_damaged_data_is_restored(shop: Shop, backups: Backups) -> N
     assert len({backups.stack.on(node, POSITION) for node in shop.nodes}) == 1, "it counts otherwise"
     backups.run()
     backups.verb("backup", "verify", "main")
-    assert "db3 has a separate restore" in backups.verb("restore", "main", "--undo", "--yes", code=2).err
+    assert "db3 was restored separately" in backups.verb("restore", "main", "--undo", "--yes", code=2).err
     backups.verb(*words, "--confirm", "--yes")
     assert backups.stack.on("db3", "ls -d /var/lib/mysql?* || true").strip() == ""
     backups.stack.settle()

@@ -255,7 +255,7 @@ def test_a_node_with_damaged_data_is_restored(shop: MysqlShop, backups: Backups)
     assert {each.number for each in ledger.records() if each.kind == OK} <= there[0]
     backups.run()
     backups.verb("backup", "verify", "main")
-    assert f"{node} has a separate restore" in backups.verb("restore", "main", "--undo", "--yes", code=2).err
+    assert f"{node} was restored separately" in backups.verb("restore", "main", "--undo", "--yes", code=2).err
     backups.verb(*words, "--confirm", "--yes")
     assert "restore" not in backups.stack.on(node, LEFT)
     backups.stack.settle(PATIENCE)

@@ -1,4 +1,7 @@
-"""Transfer a dump: it is compressed on the node and checked here. The file gets its name when it is complete."""
+"""Transfer a dump: the node compresses it, and the control machine checks that it is complete.
+
+The dump is written to a temporary file, which is renamed only after that check.
+"""
 
 import json
 import os
@@ -16,8 +19,9 @@ from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.contract.host import Host
 from cluster_cli.nodes import ssh
 
-# The program comments out a statement of mysqldump that disables the binary log while the dump is loaded, because
-# replicas would not get the data. If the dump fails, the gzip stream has no end, so that the receiver notices.
+# This program runs on the node. It comments out the statement with which mysqldump disables the binary log during
+# loading, because replicas would otherwise not get the data. If the dump fails, the program does not finish the
+# gzip stream, so that the receiver notices the failure.
 PROGRAM = r"""
 import json, re, subprocess, sys, time, zlib
 command, rate = json.loads({arguments!r})
@@ -40,10 +44,11 @@ finally:
 sys.exit(process.returncode)
 """
 CHUNK = 1 << 16
-HEAD, TAIL = 1 << 16, 1 << 16  # bytes at both ends of the dump, which have its position
+HEAD, TAIL = 1 << 16, 1 << 16  # bytes kept from the start and the end of the dump, where its GTID position is
 TRAILER = b"-- Dump completed"
-# From MariaDB's --gtid (since 10.11 at the end) and MySQL's --set-gtid-purged=COMMENTED (maybe on many lines).
-# Rows contain no such line, because line ends are escaped.
+# Matches the line with the GTID position. MariaDB writes it with --gtid (since 10.11 at the end of the dump).
+# MySQL writes it with --set-gtid-purged=COMMENTED, and may spread it over many lines. Table data cannot match,
+# because line ends in data are escaped.
 POSITION = re.compile(
     rb"^(?:-- )?SET GLOBAL gtid_slave_pos *= *'([^']*)'"
     rb"|^(?:/\* )?SET @@GLOBAL\.GTID_PURGED *=(?:/\*!80000 '\+'\*/)? *'\+?([^']*)'",
@@ -54,7 +59,14 @@ OnProgress = Callable[[int, int], None]
 
 @dataclass
 class Received:
-    """The part of a compressed dump that was received. size: bytes of SQL; packed: bytes received."""
+    """The state of a compressed dump while it is received.
+
+    Attributes:
+        size: The number of bytes of uncompressed SQL so far.
+        packed: The number of compressed bytes so far.
+        head: The first bytes of the SQL.
+        tail: The last bytes of the SQL.
+    """
 
     size: int = 0
     packed: int = 0
@@ -83,7 +95,12 @@ class Received:
 
 
 def dump_program(command: Sequence[str], rate: float | None) -> str:
-    """Return the program for the node. command: that of the dump; rate: maximum bytes of SQL per second."""
+    """Return the Python program that runs the dump on the node.
+
+    Args:
+        command: The dump command with its arguments.
+        rate: The speed limit in bytes of SQL per second, or None for no limit.
+    """
     return PROGRAM.format(arguments=json.dumps([list(command), rate]))
 
 
@@ -97,10 +114,10 @@ def remote_python(host: Host) -> list[str]:
 
 
 def receive(argv: Sequence[str], script: str, file: IO[bytes], on_progress: OnProgress) -> Received:
-    """Write the output of a command to a file. Return what was received.
+    """Run a command with `script` on its standard input, and write its output to a file. Return what was received.
 
-    on_progress: called with (size, packed) after each part. Raises ClusterError if the command fails or the
-    dump is incomplete.
+    After each chunk, `on_progress` is called with the uncompressed and the compressed bytes so far. Raises
+    ClusterError if the command fails or the dump is incomplete.
     """
     received = Received()
     with (
@@ -127,7 +144,7 @@ def receive(argv: Sequence[str], script: str, file: IO[bytes], on_progress: OnPr
         message = errors.read().decode(errors="replace").strip()
     if code:
         why = message.split("\n")[-1] or f"exit code {code}"
-        if code == 255:  # of ssh
+        if code == 255:  # ssh itself failed
             raise incomplete_dump(why, code=Exit.UNREACHABLE)
         raise incomplete_dump(why, "correct the cause, then run the same command again")
     if not received.is_complete:
@@ -136,7 +153,7 @@ def receive(argv: Sequence[str], script: str, file: IO[bytes], on_progress: OnPr
 
 
 def start(argv: Sequence[str], errors: IO[bytes]) -> "subprocess.Popen[bytes]":
-    """Start a command. errors: the file for its messages. Raises ClusterError if this machine cannot run it."""
+    """Start a command whose standard error goes to `errors`. Raises ClusterError if it cannot be started."""
     try:
         return subprocess.Popen(argv, stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=errors)
     except OSError as error:

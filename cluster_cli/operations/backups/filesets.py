@@ -1,4 +1,8 @@
-"""`cluster restore NAME` for files of nodes: to a directory on this machine, or to their original paths."""
+"""`cluster restore NAME` for a file set: restore to a directory on this machine, or to the original paths.
+
+A file set is a named group of paths on nodes (`backup.files` in the topology). In this module, `copy` is the id of
+a backup.
+"""
 
 import shutil
 import subprocess
@@ -27,7 +31,7 @@ from cluster_cli.topology.backup import FileSet
 
 EXCHANGE_PROGRAM = "python3 -I /usr/local/lib/cluster/files-exchanger"
 STEP_SECONDS = 3600.0
-END_SECONDS = 2.0  # for the rest of a transfer when the receiver has ended
+END_SECONDS = 2.0  # how long to wait for the transfer to end after the receiver has exited
 UNPACK = ["tar", "--extract", "--no-same-owner", "--no-same-permissions"]
 Copies = dict[str, str]  # backup ids by node
 
@@ -39,10 +43,11 @@ def file_set(workspace: Workspace, name: str) -> FileSet:
 
 
 def selected_backups(workspace: Workspace, source: Host, name: str, request: RestoreRequest) -> Copies:
-    """Return the backup to restore for each node: the latest, or the selected one for its node.
+    """Return the id of the backup to restore, by node.
 
-    Of a service, only one snapshot is returned, which has the data of all nodes. Raises ClusterError without a
-    backup.
+    By default, each node gets its latest backup. If the request names a backup, only that one is returned. For a
+    file set of snapshots of a service, only one backup is returned, because it has the data of all nodes. Raises
+    ClusterError if there is no backup.
     """
     answer = list_backups((source,))[source.name]
     rows = [backup for backup in answer["backups"] if backup["kind"] == "files" and backup["files"] == name]
@@ -62,8 +67,8 @@ def selected_backups(workspace: Workspace, source: Host, name: str, request: Res
 def restore_into(workspace: Workspace, name: str, request: RestoreRequest, folder: Path) -> RestoreResult:
     """Restore files to a new directory on this machine, with a subdirectory for each node.
 
-    The files belong to the user. The directory is created completely or not at all. Raises ClusterError (exit 2)
-    if it is not empty.
+    The restored files are owned by the current user. The directory is created completely or not at all. Raises
+    ClusterError (exit 2) if it is not empty.
     """
     refuse_not_empty(folder)
     source = source_node(workspace, request)
@@ -91,14 +96,20 @@ def restore_into(workspace: Workspace, name: str, request: RestoreRequest, folde
 def stream_backup(
     source: Host, name: str, copy: str, receiver: "subprocess.Popen[bytes]", errors: IO[bytes] | None = None
 ) -> None:
-    """Stream a backup from a backup node to a process.
+    """Stream a backup from a backup node to a process. Raises ClusterError if the sender or the receiver fails.
 
-    errors: a file with the process's errors, unless it has a pipe. Raises ClusterError if one side fails.
+    Args:
+        source: The backup node.
+        name: The name of the file set.
+        copy: The id of the backup.
+        receiver: The process that reads the backup on its standard input.
+        errors: The file to which the receiver's standard error goes, or None if it goes to a pipe.
     """
     sender = pipe(source, f"{BACKUP_PROGRAM} files-give {name} {copy}", stdin=subprocess.DEVNULL)
     copying = Thread(target=forward, args=(sender, receiver), daemon=True)
     copying.start()
-    receiver.wait()  # if it refuses the files, it ends before the sender, which may still wait for the repository
+    # A receiver that refuses the files exits before the sender, which may still be waiting for the repository.
+    receiver.wait()
     copying.join(END_SECONDS)
     if copying.is_alive():
         sender.kill()
@@ -122,7 +133,7 @@ def forward(sender: "subprocess.Popen[bytes]", receiver: "subprocess.Popen[bytes
 
 
 def not_restored(source: Host, copy: str, output: bytes) -> ClusterError:
-    """Return the error with the last line of a process's errors."""
+    """Return the error for a failed restore. Its reason is the last line of `output`, a process's error output."""
     why = output.decode(errors="replace").strip().split("\n")[-1]
     return ClusterError(
         f"{copy} could not be restored", where=source.name, why=why, hint="existing files were not changed"
@@ -134,8 +145,9 @@ def restore_in_place(
 ) -> RestoreResult:
     """Restore files to their original paths on all their nodes. Existing files are moved aside.
 
-    A service stops meanwhile. An interrupted restore is continued. absent: only restore missing paths, or a
-    service without data. Raises ClusterError: exit 2 without confirmation, 1 if a node fails.
+    If the file set has snapshots of a service, the service is stopped while its files are replaced. An interrupted
+    restore is continued. With `absent`, only missing paths are restored, and a service only if it has no data.
+    Raises ClusterError: exit 2 without confirmation, 1 if a node fails.
     """
     source, files = source_node(workspace, request), file_set(workspace, name)
     backups = selected_backups(workspace, source, name, request)
@@ -173,7 +185,7 @@ def send(source: Host, host: Host, name: str, copy: str, selection: str) -> None
 
 
 def undo(workspace: Workspace, name: str, request: RestoreRequest, yes: bool) -> RestoreResult:
-    """Return to the files from before a restore. The restored ones are moved aside."""
+    """Put back the files from before a restore. The restored files are moved aside."""
     confirm_name(
         name, f"{name} returns to the files from before the restore; the restored files are moved aside", yes
     )

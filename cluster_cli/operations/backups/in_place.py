@@ -56,7 +56,7 @@ def replace_data(workspace: Workspace, request: RestoreRequest, yes: bool) -> Re
 
 
 def undo(workspace: Workspace, request: RestoreRequest, yes: bool) -> RestoreResult:
-    """Return a database to its data from before a restore, whether or not the restore ended."""
+    """Put back a database's data from before a restore, whether or not the restore finished."""
     live = selected_database(workspace, request)
     states = data_states(live)
     note = current_restore(live, states)
@@ -78,16 +78,17 @@ def undo(workspace: Workspace, request: RestoreRequest, yes: bool) -> RestoreRes
 
 
 def refuse_missing_data(note: Note, states: Mapping[str, exchange.DataState]) -> None:
-    """Raise ClusterError if a node lacks its previous data, although all nodes had it after the exchange.
+    """Raise ClusterError if a node no longer has the previous data that the restore moved aside on every node.
 
-    The node would keep the restored data, and the database could not start with data of two histories.
+    After an undo, that node would still have the restored data while the others had the previous data. The
+    database cannot start with such a mix.
     """
     missing = [node for node, state in states.items() if not state["before"]]
     if missing and note.phase in (notes.JOINING, notes.OPENING, notes.FILLING, notes.RESTORED):
         raise ClusterError(
             f"{note.database} cannot return to its previous data",
             why=f"{', '.join(missing)} no longer has it: the node was replaced, or the data was deleted",
-            hint=f"nothing was changed; its backups from before the restore: cluster backups {note.database}",
+            hint=f"nothing was changed; to list the backups from before the restore: cluster backups {note.database}",
         )
 
 
@@ -115,7 +116,7 @@ def has_unfinished_restore(workspace: Workspace, request: RestoreRequest) -> boo
 
 
 def current_restore(live: Live, states: dict[str, exchange.DataState]) -> Note | None:
-    """Return the note about a restore of the whole database; None if there is none.
+    """Return the note that records a restore of the whole database, or None if there is none.
 
     Raises ClusterError if one node was restored separately and still has its previous data.
     """
@@ -123,7 +124,7 @@ def current_restore(live: Live, states: dict[str, exchange.DataState]) -> Note |
         return whole
     if note := notes.told(each for state in states.values() if (each := notes.read(state["note"]))):
         raise ClusterError(
-            f"{note.node} has a separate restore",
+            f"{note.node} was restored separately",
             where=f"database {live.name}",
             why=notes.sentence(note),
             hint="first run one of these commands",
@@ -141,7 +142,10 @@ def selected_database(workspace: Workspace, request: RestoreRequest) -> Live:
 def new_restore(
     live: Live, workspace: Workspace, request: RestoreRequest, states: Mapping[str, exchange.DataState]
 ) -> tuple[Note, NodeRequest]:
-    """Return the note for a new restore, and its request. Raises ClusterError before anything is changed."""
+    """Return the progress note for a new restore, and the request for the backup node.
+
+    Raises ClusterError, before anything is changed, if the restore is not possible.
+    """
     source, restore_point = source_node(workspace, request), node_request(request)
     plan = plan_on_node(source, live.name, restore_point)
     note = Note(
@@ -179,7 +183,8 @@ def resumed_request(note: Note, request: RestoreRequest) -> NodeRequest:
         raise ClusterError(
             f"{note.database} cannot be restored now", why=notes.sentence(note), hint="see: cluster status"
         )
-    # The note has the time as it was typed, in the time zone of that machine. `to` has it in UTC.
+    # `note.at` is the time as the user typed it, in the time zone of the machine that started the restore.
+    # `note.to` has the time in UTC, so it is preferred.
     at = note.to.replace(" UTC", "+00:00") if note.to.endswith(" UTC") else note.at
     restore_point = node_request(RestoreRequest(note.database, at or None, note.backup or None, note.source))
     requested = node_request(request)
@@ -194,13 +199,13 @@ def resumed_request(note: Note, request: RestoreRequest) -> NodeRequest:
 
 
 def seed_of(live: Live) -> str:
-    """Return the first node to get the data: the primary, or else the first node."""
+    """Return the seed, the first node to get the restored data: the primary, or else the database's first node."""
     row = described(live.workspace.topology, live.name, outcomes(live, live.nodes, question(live.database)))
     return str(row["primary"] or live.nodes[0])
 
 
 def planned_changes(live: Live, states: Mapping[str, exchange.DataState], note: Note, count: int) -> Sequence[str]:
-    """Return what will be done on each node, as lines."""
+    """Return lines for the user that say what will be done on each node. `count` is the backup's size in bytes."""
     first = first_nodes(live, note)
     others = [node for node in live.nodes if node not in first]
     lines = [f"to: {' and '.join(first)}" + (f"; then copied to {', '.join(others)}" if others else "")]
@@ -213,7 +218,7 @@ def planned_changes(live: Live, states: Mapping[str, exchange.DataState], note: 
 
 
 def consequence(live: Live, note: Note) -> str:
-    """Return the consequence, for the confirmation."""
+    """Return the warning that the user must confirm before the restore."""
     return (
         f"{live.name} returns to {note.to}: later writes are removed (the previous data stays on "
         f"{', '.join(live.nodes)} until you delete it), and applications cannot use it meanwhile"

@@ -17,10 +17,10 @@ AS_ROOT = "if [ $(id -u) = 0 ]; then exec {0}; else exec sudo -n {0}; fi"
 
 
 def restore_from_node(folder: Path, destination: str, recovery_key: str, ssh_key: Path | None) -> Workspace:
-    """Restore the topology, secrets, authorities and host keys to a new directory.
+    """Restore the topology, secrets, certificate authorities and host keys to a new directory.
 
-    destination: a node with a copy or a backup repository, as for ssh. Raises ClusterError if the node has none,
-    or if the key is wrong.
+    `destination` is the ssh destination of a node that has a backup of these files. Raises ClusterError if the
+    node has none, or if the recovery key is wrong.
     """
     refuse_not_empty(folder)
     reply = parsed_answer(ask(destination, ssh_key))
@@ -38,9 +38,10 @@ def restore_from_node(folder: Path, destination: str, recovery_key: str, ssh_key
 
 
 def ask(destination: str, ssh_key: Path | None) -> Answer:
-    """Ask a node for its last copy.
+    """Ask a node for its latest backup of the cluster's own files.
 
-    Any host key is accepted: the recovery key is not sent, and only an answer that it opens is used.
+    Any host key is accepted. That is safe because the recovery key is not sent, and an answer is only used if the
+    recovery key decrypts it.
     """
     if destination.startswith("-"):
         raise ClusterError(f'"{destination}" is not a node', hint="write USER@ADDRESS", code=Exit.USAGE)

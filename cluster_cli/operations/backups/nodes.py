@@ -27,7 +27,7 @@ Notify = Callable[[str, str], None]
 
 
 def backup_nodes(workspace: Workspace, name: str = "") -> tuple[Host, ...]:
-    """Return the backup nodes, or those for a name. Raises ClusterError (exit 2) if there are none."""
+    """Return all backup nodes, or only those that back up `name`. Raises ClusterError (exit 2) without backups."""
     if workspace.topology.backup is None:
         raise ClusterError(
             "backups are not configured",
@@ -40,7 +40,10 @@ def backup_nodes(workspace: Workspace, name: str = "") -> tuple[Host, ...]:
 
 
 def selected_databases(workspace: Workspace, database: str | None) -> tuple[str, ...]:
-    """Return the named database, or all that are backed up. Raises ClusterError (exit 2) for others."""
+    """Return the named database, or all that are backed up if `database` is None.
+
+    Raises ClusterError (exit 2) if the named database is not backed up.
+    """
     databases = backed_up(workspace.topology)
     if database is None:
         return tuple(databases)
@@ -56,7 +59,13 @@ def selected_databases(workspace: Workspace, database: str | None) -> tuple[str,
 
 @dataclass(frozen=True)
 class Selection:
-    """The databases and files that a name selects. own: the cluster's own files."""
+    """What a name on the command line selects.
+
+    Attributes:
+        databases: The names of the selected databases.
+        sets: The names of the selected file sets.
+        own: Whether the cluster's own files (topology, secrets and keys) are selected.
+    """
 
     databases: tuple[str, ...] = ()
     sets: tuple[str, ...] = ()
@@ -74,7 +83,7 @@ def selection(workspace: Workspace, name: str | None) -> Selection:
 
 
 def list_backups(hosts: tuple[Host, ...]) -> dict[str, dict[str, Any]]:
-    """Return the backups on each node. If a node does not answer, its entry has `why`."""
+    """Return the backups on each node. If a node does not answer, its entry has the reason under `why`."""
     answers = ssh.on_all(hosts, lambda host: ssh.run(host, f"{BACKUP_PROGRAM} list", timeout=LIST_SECONDS))
     return {node: parsed_answer(answer) for node, answer in answers.items()}
 
@@ -89,9 +98,12 @@ def parsed_answer(answer: ssh.Answer) -> dict[str, Any]:
 
 
 def run_unit(host: Host, verb: str, database: str, tell: Notify) -> dict[str, Any]:
-    """Run a job on a node with its systemd unit, and wait for the end. Return {ok, why, result}.
+    """Run a job on a node with its systemd unit, and wait until it ends.
 
-    The unit continues if the connection is lost. So an unreachable node is queried again for a while.
+    The unit keeps running if the connection is lost, so an unreachable node is retried for two minutes.
+
+    Returns:
+        A dictionary with `ok` (whether the job succeeded), `why` (the error) and `result` (the job's JSON output).
     """
     unit = f"cluster-backup@{verb}:{database}.service"
     began = ssh_run(host, f"date +%s; systemctl reset-failed {unit}; systemctl start --no-block {unit}").split()[0]
@@ -106,7 +118,10 @@ def run_unit(host: Host, verb: str, database: str, tell: Notify) -> dict[str, An
 
 
 def fetch_binlogs(host: Host, database: str) -> dict[str, Any]:
-    """Fetch the latest binary logs; returns the same as `run_unit`. A running fetch is awaited first."""
+    """Copy the latest binary logs to a backup node, and return a result like that of `run_unit`.
+
+    If that job is already running, wait for it first, and then run it again.
+    """
     ssh_run(host, AWAIT_FETCH.format(database))
     return run_unit(host, "binlogs", database, lambda _node, _text: None)
 

@@ -73,7 +73,7 @@ def restore_node(workspace: Workspace, request: RestoreRequest, yes: bool) -> Re
 
 
 def undo(workspace: Workspace, request: RestoreRequest, yes: bool) -> RestoreResult:
-    """Return a node to its data from before the restore, whether or not the restore ended."""
+    """Put back a node's data from before the restore, whether or not the restore finished."""
     live, node = selected_node(workspace, request)
     note = node_note(live, node, "to undo")
     if note.phase == notes.UNDONE:
@@ -133,7 +133,7 @@ def node_state(live: Live, node: str) -> DataState:
 
 
 def refuse_old_data(live: Live, node: str, state: Mapping[str, Any]) -> None:
-    """Raise ClusterError if the node has data aside that belongs to no known restore."""
+    """Raise ClusterError if the node has moved-aside data that belongs to no known restore."""
     if state["before"] or state["undone"] or state["moving"]:
         raise ClusterError(
             f"{node} already has data from before another restore",
@@ -157,7 +157,10 @@ def node_note(live: Live, node: str, what: str) -> Note:
 
 
 def resumed_request(note: Note, request: RestoreRequest) -> NodeRequest:
-    """Return the request of the interrupted restore. Raises ClusterError if it ended, or if it is another one."""
+    """Return the request of the interrupted restore.
+
+    Raises ClusterError if that restore has ended, or if the user now requests a different one.
+    """
     if not note.node or note.phase not in (notes.RESTORING, notes.JOINING):
         raise ClusterError(
             f"{request.target} cannot be restored now",
@@ -175,16 +178,20 @@ def resumed_request(note: Note, request: RestoreRequest) -> NodeRequest:
 
 
 def latest_request(backup: str | None) -> NodeRequest:
-    """Return the request for a backup node: up to the latest position from which the node can continue."""
+    """Return the request that makes a backup node restore to the latest position from which a node can catch up.
+
+    The key `seat` also asks for that replication position, which the answer has under the same key.
+    """
     return {"backup": backup or "", "gtid": "", "at": "", "seat": True}
 
 
 def latest_source(
     workspace: Workspace, request: RestoreRequest, live: Live
 ) -> tuple[Host, dict[str, Any], NodeRequest]:
-    """Return the selected backup node, or the one with the latest data; its plan; and the request.
+    """Return the backup node to restore from, its restore plan, and the request for it.
 
-    Raises ClusterError with the first reason if none can do it.
+    That is the node that the user selected, or else the one with the latest data. If no node can do the restore,
+    the first node's ClusterError is raised.
     """
     hosts = (source_node(workspace, request),) if request.node else backup_nodes(workspace, live.name)
     restore_point = latest_request(request.backup)
@@ -204,9 +211,10 @@ def latest_source(
 
 
 def node_with_latest_data(reached: Mapping[str, str]) -> str:
-    """Return the backup node with the latest data, the first of several. reached: position by node.
+    """Return the backup node with the latest data. Of several equal ones, the first is returned.
 
-    If each set has transactions that the other lacks, the larger one is used.
+    `reached` has the GTID position that each node can restore. If each of two positions has transactions that the
+    other lacks, the one with more transactions is chosen.
     """
     latest = next(iter(reached))
     for name, position in reached.items():
@@ -216,13 +224,13 @@ def node_with_latest_data(reached: Mapping[str, str]) -> str:
 
 
 def position_of(plan: Mapping[str, Any]) -> RestoredPosition:
-    """Return the position that the restored data would have. Its group is known after the restore."""
+    """Return the position that the restored data would have. Its group UUID is only known after the restore."""
     position = plan["seat"]
     return RestoredPosition(position["gtid"], position.get("group", ""), position["seqno"])
 
 
 def planned_changes(node: str, state: DataState, source: str, plan: Mapping[str, Any]) -> Sequence[str]:
-    """Return the source and the required space, as lines."""
+    """Return lines for the user that name the backup node and the required disk space."""
     return (
         f"from {source}: {', '.join(plan_lines(plan))}",
         f"{node}: {state['data'] // MEGA} MB are moved aside, {state['room'] // MEGA} MB are free, "
@@ -231,5 +239,5 @@ def planned_changes(node: str, state: DataState, source: str, plan: Mapping[str,
 
 
 def consequence(readmission: Plan, state: Mapping[str, Any]) -> str:
-    """Return the consequence, for the confirmation."""
+    """Return the warning that the user must confirm before the restore."""
     return f"{readmission.stake}; the previous data stays on the node, in {state['place']}, until you delete it"

@@ -21,7 +21,7 @@ def position_of(job: Job) -> RestoredPosition:
 
 
 def copy_data(job: Job) -> None:
-    """Restore on the backup node, and copy the data to the node, beside its current data."""
+    """Restore the backup on the backup node, and copy the result to the database node, next to its current data."""
     live, node = job.live, job.seed
     state = step(live, node, "look")
     if state["incoming"] or state["before"] or job.note.phase != notes.RESTORING:
@@ -61,14 +61,14 @@ def replace_data(job: Job) -> None:
 
 
 def start(job: Job) -> None:
-    """Start the node. It gets the missing changes from the others."""
+    """Start the node's database server. It gets the missing changes from the other nodes."""
     if job.note.phase == notes.JOINING:
         mode_of(job.live).readmission.carry_out(job.live, job.seed, position_of(job))
         job.update_note(phase=notes.RESTORED)
 
 
 def return_data(job: Job) -> None:
-    """Return the node to its previous data. Its server is not stopped if the data was not replaced."""
+    """Put the node's previous data back. The database server is not stopped if the data was never replaced."""
     live, node = job.live, job.seed
     job.update_note(phase=notes.UNDOING)
     state = step(live, node, "look")

@@ -1,4 +1,4 @@
-"""`cluster restore --table`: restore one table beside the existing one, with another name."""
+"""`cluster restore --table`: restore one table under a new name, and keep the existing table."""
 
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass
@@ -48,7 +48,8 @@ Query = Callable[[str], list[str]]
 def restore_table(workspace: Workspace, request: RestoreRequest, name: str) -> RestoreResult:
     """Restore the database on a backup node, and copy one table from there to a new table of the running database.
 
-    name: SCHEMA.TABLE. Raises ClusterError: exit 2 for an invalid name, 1 if the table does not exist.
+    `name` has the format "SCHEMA.TABLE". Raises ClusterError: exit 2 for an invalid name, 1 if the table does not
+    exist.
     """
     source, database = (
         source_node(workspace, request),
@@ -78,7 +79,13 @@ def restore_table(workspace: Workspace, request: RestoreRequest, name: str) -> R
 
 @dataclass(frozen=True)
 class Servers:
-    """The servers of a copy: one on the restored data, at a socket of the source, and one on the target."""
+    """The two database servers between which a table is copied.
+
+    Attributes:
+        source: The backup node, on which a temporary server runs with the restored data.
+        target: The node of the running database that gets the table.
+        socket: The Unix socket of the temporary server.
+    """
 
     source: Host
     target: Host
@@ -87,14 +94,14 @@ class Servers:
 
     @property
     def client(self) -> str:
-        """The engine's client."""
+        """The command line of the engine's SQL client."""
         return f"{CLIENTS[self.engine]} --max-allowed-packet=1G"
 
 
 def split_name(name: str, schemas: Iterable[str]) -> tuple[str, str]:
-    """Return schema and table. Raises ClusterError (exit 2) if one is missing.
+    """Split "SCHEMA.TABLE" into its two parts. Raises ClusterError (exit 2) if one is missing.
 
-    schemas: known ones, whose names may include dots.
+    `schemas` are the known schema names. They are needed because a schema name may contain dots.
     """
     matching = [known_schema for known_schema in schemas if name.startswith(f"{known_schema}.")]
     schema = max(matching, key=len, default=name.partition(".")[0])
@@ -113,7 +120,7 @@ def new_table_name(table: str, purpose: str, now: datetime) -> str:
 def copy_table(servers: Servers, name: tuple[str, str], new_table: str) -> int:
     """Copy the table with a temporary name, compare the checksums, and rename it. Return the number of rows.
 
-    Foreign keys are left out, because their names are used by the existing table. So are triggers.
+    Foreign keys and triggers are left out, because the existing table already uses their names.
     """
     (schema, table), source, target = name, servers.source, servers.target
     on_source, on_target = (

@@ -1,4 +1,7 @@
-"""Backups of the cluster's own files. They are encrypted here, and no node can decrypt them."""
+"""Back up and restore the cluster's own files: the topology, the files it refers to, the secrets and the keys.
+
+They are encrypted on the control machine, and no node can decrypt them.
+"""
 
 import json
 from collections.abc import Mapping, Sequence
@@ -34,7 +37,7 @@ from cluster_cli.topology.backup import OWN_FILES
 
 STAGE, TITLE = "own", "Back up the cluster's own files"
 SECONDS = 300.0
-Reply = dict[str, Any]  # cluster_node/backup/cluster_files.py
+Reply = dict[str, Any]  # a node's answer; for its keys, see cluster_node/backup/cluster_files.py
 
 
 def copy_hosts(workspace: Workspace) -> tuple[Host, ...]:
@@ -55,8 +58,11 @@ def has_repository(host: Host) -> bool:
 
 
 def back_up(workspace: Workspace, hosts: Sequence[Host]) -> dict[str, Reply]:
-    """Back up the cluster's own files to these nodes. Return {id, new} or {why} by node."""
-    key = recovery_key(workspace)  # created before the secrets are read, so that they include it
+    """Back up the cluster's own files to these nodes, and return each node's reply.
+
+    A reply has `id` (the backup's id) and `new` (whether a new version was stored), or `why` (the error).
+    """
+    key = recovery_key(workspace)  # create the key before the secrets are read, so that they include it
     packed = gather(workspace).packed()
     version = {"digest": digest(packed)}
     others = [host for host in hosts if not has_repository(host)]
@@ -64,7 +70,7 @@ def back_up(workspace: Workspace, hosts: Sequence[Host]) -> dict[str, Reply]:
     unchanged = {node: reply for node, reply in replies.items() if reply.get("digest") == version["digest"]}
     done = {node: {**reply, "new": False} for node, reply in unchanged.items()}
     if len(done) == len(hosts):
-        return done  # without the encryption, which takes half a second
+        return done  # nothing changed; skip the encryption, which takes half a second
     version["sealed"] = encrypt(compressed(packed), key.encode()).decode()
 
     def store(host: Host) -> Reply:
@@ -100,7 +106,7 @@ def back_up_in_stage(run: Run, hosts: Sequence[Host]) -> bool:
 
 
 def recovery_key(workspace: Workspace) -> str:
-    """Return the key that encrypts the files, created if it is missing."""
+    """Return the key that encrypts the cluster's own files. Create it if it is missing."""
     paths = workspace.paths
     return value_of(Secrets.open(paths.secrets, paths.name), RECOVERY).value
 
@@ -136,7 +142,7 @@ def decrypted(sealed: bytes, key: str, expected: str, where: str) -> Bundle:
             "the recovery key does not open the cluster's own files",
             where=where,
             why=error.why or error.what,
-            hint="compare the key with the sheet; an old sheet may have an old key",
+            hint="compare the key with the recovery sheet; an old sheet may have an old key",
         ) from None
     if digest(bundle.packed()) != expected:
         raise ClusterError(
@@ -149,7 +155,10 @@ def decrypted(sealed: bytes, key: str, expected: str, where: str) -> Bundle:
 
 
 def results_by_node(run: Run, hosts: Sequence[Host], step: str) -> list[dict[str, Any]]:
-    """Return an entry for each node: whether the files were backed up, or can be decrypted (`verify`)."""
+    """Back up or verify the cluster's own files on these nodes, and return a result for each node.
+
+    If `step` is "verify", the result says whether the node's latest backup can be decrypted.
+    """
 
     def check(host: Host) -> dict[str, Any]:
         try:

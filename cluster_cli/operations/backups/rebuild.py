@@ -1,7 +1,8 @@
 """`cluster up --restore-from`: rebuild a cluster from a copy of a backup repository and the recovery sheet.
 
-Existing data is never changed: a directory with the topology, a repository on its node, a database with tables,
-files. So the same command continues after an interruption, and also works if only the control machine was lost.
+Whatever already exists is left unchanged: a directory with the topology, a repository on its node, a database with
+tables, and files on nodes. So the same command continues after an interruption, and also works if only the control
+machine was lost.
 """
 
 import subprocess
@@ -43,9 +44,11 @@ from cluster_cli.services.database import restore_note as notes
 from cluster_cli.topology.database_copies import backed_up, backup_nodes_of, databases_backed_up_by
 from cluster_node.mysql.gtid_sets import GtidSet
 
-STAGE, TITLE = "store", "Bring the repository to its node"
+STAGE, TITLE = "store", "Copy the repository to its node"
 COPIES = ("full", "incremental")
-WAITING = "/var/lib/cluster-backup/waiting"  # cluster_node/backup/moved_repository.py
+# A marker file in this directory pauses the backups of a database or file set until it has been restored. See
+# cluster_node/backup/moved_repository.py.
+WAITING = "/var/lib/cluster-backup/waiting"
 TABLES = """SELECT COUNT(*) FROM information_schema.tables
 WHERE table_schema NOT IN ('information_schema', 'mysql', 'performance_schema', 'sys');"""
 INSPECT = (
@@ -57,24 +60,34 @@ tar --extract --no-same-owner --directory={0}/.coming && touch {0}/.coming/whole
 INSTALL = """set -e; install -d -m 700 {1}; for name in {2}; do touch {1}/$name; done; mkdir -p -m 700 {0}/locks
 for part in snapshots keys index data config; do [ -e {0}/$part ] || mv {0}/.coming/$part {0}/; done
 rm -rf {0}/.coming; sync"""
-# A repository in a bucket already exists. A node that knows its id continues to use it; a new node waits for a
-# restore.
+# For a repository in a bucket, which needs no copying. A node that already knows the repository's id continues to
+# use it. On a new node, backups are paused until the data has been restored.
 MARK_WAITING = """set -e; test -e $(dirname {0})/repository && echo known && exit
 install -d -m 700 {0}; for name in {1}; do touch {0}/$name; done; sync"""
 
 
 @dataclass(frozen=True)
 class Rebuilt:
-    """A cluster with a restored description. store: the repository, its node, and the location of its copy."""
+    """A cluster whose topology and secrets have been restored.
+
+    Attributes:
+        store: The backup repository, with the name of its node and the location from which it is read.
+    """
 
     workspace: Workspace
     store: Store
 
 
 def restore_description(target: Path, store: str, keys: Keys, access: s3.Credentials | None = None) -> Rebuilt:
-    """Restore topology, secrets and authorities to a directory. Existing ones are used unchanged.
+    """Restore the topology, secrets and certificate authorities to a directory, unless it already has them.
 
-    store, access: as for store.fetched. Raises ClusterError (exit 2) if the directory belongs to another cluster.
+    Raises ClusterError (exit 2) if the directory belongs to another cluster.
+
+    Args:
+        target: The directory.
+        store: The location of the backup repository, in a format that `store.fetch_source` accepts.
+        keys: The repository keys from the recovery sheet.
+        access: The credentials for a repository in a bucket.
     """
     copy_folder = target.absolute().parent / f".{target.name}.store"
     repository = read(fetch_source(store, copy_folder, access), keys)
@@ -87,14 +100,17 @@ def restore_description(target: Path, store: str, keys: Keys, access: s3.Credent
 
 
 def install_host_keys(workspace: Workspace, restored: Path) -> None:
-    """Install the restored host keys, unless there are some."""
+    """Install the restored host keys, unless this machine already has host keys for the cluster."""
     if restored.exists() and not workspace.paths.known_hosts.exists():
         write(workspace.paths.known_hosts, restored.read_bytes())
         restored.unlink()
 
 
 def repository_owner(workspace: Workspace, node: str, keys: Keys) -> str:
-    """Return the node whose repository a key opens. Raises ClusterError (exit 2) if there is none."""
+    """Return the backup node whose repository key equals `keys[node]`.
+
+    Raises ClusterError (exit 2) if none has it.
+    """
     secrets = Secrets.open(workspace.paths.secrets, workspace.paths.name).entries()
     for host in backup_nodes(workspace):
         secret = secrets.get(backup_repository(host.name))
@@ -110,10 +126,10 @@ def repository_owner(workspace: Workspace, node: str, keys: Keys) -> str:
 
 
 def install_repository(rebuilt: Rebuilt, run: Run, reachable: Sequence[str]) -> None:
-    """Copy the repository to its node, unless there is one. Its databases then wait to be restored.
+    """Copy the repository to its backup node, unless the node already has one.
 
-    The repository becomes valid when the copy is complete. Raises ClusterError if the copy fails, or if there are
-    other files.
+    Backups of its databases are then paused until they have been restored. The repository becomes valid only when
+    the copy is complete. Raises ClusterError if the copy fails, or if the target directory contains other files.
     """
     node = rebuilt.store.node
     if node not in reachable:
@@ -148,9 +164,9 @@ def install_repository(rebuilt: Rebuilt, run: Run, reachable: Sequence[str]) -> 
 
 
 def find_in_bucket(rebuilt: Rebuilt, run: Run, host: Host, target: str) -> None:
-    """Check that the repository is in the node's bucket. On a new node, its databases then wait to be restored.
+    """Check that the repository is in the node's bucket. On a new node, pause backups until the data is restored.
 
-    Raises ClusterError if it is missing: nothing is written to a bucket from here.
+    Raises ClusterError if the repository is missing, because this command never writes to a bucket.
     """
     secrets = Secrets.open(rebuilt.workspace.paths.secrets, rebuilt.workspace.paths.name)
     key = secrets.entry(backup_repository(host.name)).value
@@ -206,7 +222,10 @@ def copy_failed(host: Host, reply: str) -> ClusterError:
 
 
 def finish_restores(rebuilt: Rebuilt, plain: bool) -> Mapping[str, str]:
-    """Finish interrupted restores that replace data. Until then, no server starts, not even with `up`."""
+    """Finish interrupted restores of whole databases.
+
+    Until then, their servers do not start, not even with `up`.
+    """
     return {
         name: restore_database(rebuilt, name, (), plain)
         for name in backed_up(rebuilt.workspace.topology)
@@ -229,9 +248,10 @@ def has_unfinished_restore(workspace: Workspace, name: str) -> bool:
 
 
 def restore(rebuilt: Rebuilt, plain: bool) -> Mapping[str, str]:
-    """Restore missing databases and files. Return for each of them in words what was done.
+    """Restore missing databases and file sets. Return for each of them a text that says what was done.
 
-    All are tried. Raises the first ClusterError at the end, after the results were printed.
+    A failure does not stop the other restores. The first ClusterError is raised at the end, after the results were
+    printed.
     """
     workspace, source = rebuilt.workspace, rebuilt.store.node
     reply = list_backups((workspace.inventory.host(source),))[source]
@@ -264,7 +284,7 @@ def restore_any(rebuilt: Rebuilt, name: str, rows: Sequence[Mapping[str, Any]], 
 
 
 def restore_database(rebuilt: Rebuilt, name: str, rows: Sequence[Mapping[str, Any]], plain: bool) -> str:
-    """Restore a database to its latest fetched position, preferably from a tested backup."""
+    """Restore a database to the latest position in the repository, preferably from a tested backup."""
     workspace, source = rebuilt.workspace, rebuilt.store.node
     live = Live(name, workspace.topology.databases[name], workspace)
     note = find_note(data_states(live))
@@ -285,7 +305,10 @@ def restore_database(rebuilt: Rebuilt, name: str, rows: Sequence[Mapping[str, An
 def best_request(
     rebuilt: Rebuilt, name: str, rows: Sequence[Mapping[str, Any]], plain: bool
 ) -> RestoreRequest | None:
-    """Return the best possible request; None without a backup. Raises ClusterError if no request is possible."""
+    """Return the request for the best restore point that the backup node can reach, or None without a backup.
+
+    Raises ClusterError if the node can reach none of them.
+    """
     source = rebuilt.workspace.inventory.host(rebuilt.store.node)
     refused: ClusterError | None = None
     for copy, position in restore_points(rows, name):
@@ -302,10 +325,10 @@ def best_request(
 
 
 def restore_points(rows: Sequence[Mapping[str, Any]], name: str) -> list[tuple[str, str]]:
-    """Return (backup to start with, resulting position) for a database's newest history, the best first.
+    """Return the possible restore points of a database as pairs (backup id, GTID position), the best first.
 
-    The latest position is best. For equal positions, a backup that passed a restore test is better, then a newer
-    one.
+    Only backups since the database's last restore count. The latest position is best. For equal positions, a
+    backup that passed a restore test is better, then a newer one.
     """
     backups = [row for row in rows if row["database"] == name]
     history = next((row["id"] for row in reversed(backups) if row["kind"] == "restored"), "")
@@ -321,9 +344,10 @@ def restore_points(rows: Sequence[Mapping[str, Any]], name: str) -> list[tuple[s
 
 
 def transaction_count(position: str) -> int:
-    """Return the number of transactions before a position.
+    """Return the number of transactions up to a GTID position.
 
-    MariaDB numbers the transactions of its one domain, 0 for none. MySQL uses sets.
+    For MariaDB, this is the sequence number of the database's only domain, or 0 for an empty position. For MySQL,
+    it is the size of the GTID set.
     """
     return len(GtidSet.parse(position)) if ":" in position else int(position.rsplit("-", 1)[-1] or 0)
 
