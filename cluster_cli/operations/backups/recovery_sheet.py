@@ -21,26 +21,27 @@ from cluster_cli.topology.database_copies import backed_up
 
 SHEET = """\
 Recovery sheet of {cluster}, printed {date}.
-With it and a repository, anybody can read all data and passwords: lock it away, apart from the repositories.
+With this sheet and a repository, anybody can read all data and passwords: lock it away, apart from the
+repositories.
 
 {nodes}
 The cluster's own files (topology, secrets, authorities), in each repository
   recovery key   {recovery}
 
-To check it:  tr -d '\\n' < FILE | sha256sum       for a typed key in FILE: begins with the check of the key
-              cluster backup keys --check FILE    for a saved sheet: do its keys open the current backups?
+To check it:  tr -d '\\n' < FILE | sha256sum       FILE has a typed key; the output must begin with its check
+              cluster backup keys --check FILE    FILE is a saved sheet; tests its keys on the current backups
 
 To continue on a new machine with cluster and an SSH key, while the nodes still run:
 
   cluster init NEWFOLDER --from USER@ADDRESS --recovery-sheet FILE
-                                                                the address of a backup node
+                                                                ADDRESS is a backup node; FILE is this sheet
 
 To rebuild the cluster from a copy of a repository, on a new machine with cluster and restic:
 
   cluster up NEWFOLDER --restore-from DIRECTORY --recovery-sheet FILE
-                                                                or sftp:USER@HOST:PATH, or s3:https://..., as
-                                                                above; FILE is this sheet; without it, type the
-                                                                keys
+                                                                DIRECTORY can also be sftp:USER@HOST:PATH or
+                                                                s3:https://..., as above. FILE is this sheet;
+                                                                without it, you are asked for the keys
 
 {databases}"""
 SHEET_WITHOUT_BACKUPS = """\
@@ -51,7 +52,7 @@ Nodes with the cluster's own files (topology, secrets, authorities):
 {nodes}
   recovery key   {recovery}
 
-To check it:  tr -d '\\n' < FILE | sha256sum       for a typed key in FILE: begins with the check of the key
+To check it:  tr -d '\\n' < FILE | sha256sum       FILE has a typed key; the output must begin with its check
 
 To continue on a new machine with cluster and an SSH key that the nodes accept:
 
@@ -65,9 +66,10 @@ Without cluster, copy the last file in {folder} from a node as root, then:
                                                                 topology, secrets.yml all passwords and authorities
 """
 COMMON = """\
-  export RESTIC_REPOSITORY=PATH RESTIC_PASSWORD_FILE=FILE       the path of the repository, a file with its key;
+  export RESTIC_REPOSITORY=PATH RESTIC_PASSWORD_FILE=FILE       PATH is the repository, and FILE has its key;
                                                                 over SSH: sftp:USER@HOST:PATH
-  restic snapshots --tag whole                                  tags: database:, kind: full, incremental, binlogs;
+  restic snapshots --tag whole                                  lists the backups, tagged with database: and
+                                                                kind: (full, incremental or binlogs). The kind
                                                                 restored marks a restore: do not combine backups
                                                                 from before and after it
   restic dump --tag whole,kind:cluster latest /cluster.vault > cluster.vault
@@ -75,7 +77,7 @@ COMMON = """\
                                                                 FILE has the recovery key; cluster/ has the
                                                                 topology, secrets.yml all passwords and authorities
   restic dump --tag whole,files:NAME,node:NODE latest /NAME.files.tar | tar -x
-                                                                files of a node
+                                                                extracts the file set NAME of a node
 """
 IN_A_BUCKET = """\
   In a bucket: RESTIC_REPOSITORY=s3:https://... and, at the start of each restic command below,
@@ -83,36 +85,43 @@ IN_A_BUCKET = """\
                                                                 aws_access_key_id = ...
                                                                 aws_secret_access_key = ...
   restic -o s3.region=REGION -o s3.bucket-lookup=LOOKUP --cacert FILE
-                                                                values from above; FILE has the certificate
+                                                                the values and the CA certificate in FILE are
+                                                                listed with the backup node above
 """
 COMMANDS = {
     "mariadb": """\
 A machine with Debian 12, restic, mariadb-server and mariadb-backup is enough:
 
   mkdir 0 1
-  restic dump FULL /DATABASE.full.xbstream | mbstream -x -C 0   the last full copy
+  restic dump FULL /DATABASE.full.xbstream | mbstream -x -C 0   FULL is the id of the last full backup
   mariabackup --prepare --target-dir=0
   restic dump INCREMENT /DATABASE.incremental.xbstream | mbstream -x -C 1
-  mariabackup --prepare --target-dir=0 --incremental-dir=1      each that followed, oldest first
-  restic dump BINLOGS /DATABASE.binlogs.tar | tar -x -C LOGS    each that followed in a folder of its own
+  mariabackup --prepare --target-dir=0 --incremental-dir=1      repeat both for each later incremental backup,
+                                                                oldest first
+  restic dump BINLOGS /DATABASE.binlogs.tar | tar -x -C LOGS    for each later backup of binary logs, into a
+                                                                separate folder LOGS
   restic snapshots INCREMENT --json | grep -o 'meta:[^"]*' | cut -c6- | tr _- /+ | base64 -d
-                                                                shows "position", a GTID; then start mariadbd on 0
+                                                                shows "position", a GTID; then start mariadbd
+                                                                with the data directory 0
   mariadb-binlog --do-domain-ids=DOMAIN --start-position=POSITION LOGS/binlog.* | mariadb --binary-mode
-                                                                oldest first, each from where the one before ended;
+                                                                for each folder LOGS, oldest first, starting at
+                                                                the position where the previous one ended;
                                                                 DOMAIN is the first number of POSITION
 """,
     "mysql": """\
 A machine with Debian, restic and mysql-server of the same series is enough:
 
   mkdir 0
-  restic dump FULL /DATABASE.full.tar | tar -x -C 0             the last full copy; chown -R mysql: 0
-  restic dump BINLOGS /DATABASE.binlogs.tar | tar -x -C LOGS    each that was fetched since, and the one before it,
-                                                                in a folder of its own
+  restic dump FULL /DATABASE.full.tar | tar -x -C 0             FULL is the id of the last full backup;
+                                                                then run: chown -R mysql: 0
+  restic dump BINLOGS /DATABASE.binlogs.tar | tar -x -C LOGS    for each later backup of binary logs and the last
+                                                                earlier one, each into a separate folder LOGS
   mysqld --defaults-file=$PWD/0/cluster-backup.cnf --datadir=$PWD/0 --socket=$PWD/0/sock --user=mysql
          --skip-networking --gtid-mode=ON --enforce-gtid-consistency=ON --skip-log-bin
   mysqlbinlog --exclude-gtids=HAS LOGS/binlog.* | mysql --socket=$PWD/0/sock --binary-mode
-                                                                oldest first; HAS is what SELECT @@gtid_executed
-                                                                says there, without its line breaks
+                                                                for each folder LOGS, oldest first; HAS is the
+                                                                result of SELECT @@gtid_executed on that server,
+                                                                without its line breaks
 """,
 }
 NODE = re.compile(r"Backup node (\S+) \(")
@@ -122,8 +131,8 @@ CERTIFICATE = re.compile(r"\s*(-----BEGIN CERTIFICATE-----|-----END CERTIFICATE-
 RECOVERY_KEY = "recovery key"
 CHECK_CHARACTERS = 6
 UNKNOWN = "?"
-OWN_FILES_KEY = ""  # key of the recovery key in Keys
-Keys = Mapping[str, str]  # by backup node
+OWN_FILES_KEY = ""  # the dictionary key under which `Keys` has the recovery key
+Keys = Mapping[str, str]  # repository keys by backup node, and the recovery key
 
 
 def sheet(workspace: Workspace) -> str:
@@ -174,7 +183,12 @@ def credential_lines(access: Credentials | None) -> str:
 
 
 def databases(engines: Mapping[str, str], *, buckets: bool = False) -> str:
-    """Return how to restore the databases of each engine. engines: by database. buckets: whether any are used."""
+    """Return the part of the sheet that explains how to restore the databases by hand.
+
+    Args:
+        engines: The engine of each database.
+        buckets: Whether any repository is in an S3 bucket.
+    """
     by_engine = {
         engine: [name for name, other in engines.items() if other == engine] for engine in engines.values()
     }
@@ -185,7 +199,7 @@ def databases(engines: Mapping[str, str], *, buckets: bool = False) -> str:
 
 
 def keys(workspace: Workspace) -> Keys:
-    """Return the current keys, created if they are missing."""
+    """Return the current repository keys and the recovery key. Missing keys are created."""
     places, backups = workspace.paths, workspace.topology.backup
     secrets = Secrets.open(places.secrets, places.name)
     by_node = {
@@ -206,7 +220,7 @@ def check(key: str) -> str:
 
 
 def typed_keys(key: str, recovery: str) -> Keys:
-    """Return keys that the user typed. It is unknown to which backup node the first one belongs."""
+    """Return the repository key and the recovery key that the user typed. The repository's node is unknown."""
     return {UNKNOWN: key, OWN_FILES_KEY: recovery}
 
 
@@ -242,7 +256,7 @@ def sheet_keys(text: str, where: str) -> Keys:
 
 
 def sheet_credentials(text: str, where: str) -> dict[str, Credentials]:
-    """Return the credentials for buckets in a sheet, by backup node. Raises ClusterError as `sheet_keys`."""
+    """Return the bucket credentials in a sheet, by backup node. Raises ClusterError if a key is mistyped."""
     by_node: dict[str, dict[str, str]] = {}
     for node, name, value in entries(text, where):
         fields = by_node.setdefault(node, {})
@@ -307,9 +321,10 @@ def write(text: str, file: Path) -> None:
 
 
 def faults(workspace: Workspace, sheet: Keys, credentials: Mapping[str, Credentials]) -> Iterator[str]:
-    """Yield what is wrong with the keys of a sheet. They are compared with the current ones and tried.
+    """Yield what is wrong with a sheet. Its keys are compared with the current ones, and the recovery key is
+    tried.
 
-    credentials: those for buckets in the sheet.
+    `credentials` has the bucket credentials in the sheet, by backup node.
     """
     for node, access in bucket_credentials(workspace).items() if workspace.topology.backup else ():
         if node not in credentials:

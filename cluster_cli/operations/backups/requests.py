@@ -9,7 +9,7 @@ from cluster_cli.contract.host import Host
 from cluster_cli.operations.backups.nodes import Notify, run_unit, ssh_run
 
 REQUESTS = "/var/lib/cluster-backup/requests"
-# Prints the stored file, or the error.
+# A shell command that stores the request, and prints either the stored file or the error.
 WRITE = (
     f"{{{{ install -d -o mysql -g mysql -m 700 {REQUESTS} && cat > {REQUESTS}/{{0}}.json "
     f"&& chown mysql: {REQUESTS}/{{0}}.json; }}}} 2>&1 && cat {REQUESTS}/{{0}}.json"
@@ -19,10 +19,10 @@ TRIES = 2
 
 
 def run_request(host: Host, verb: str, database: str, request: Mapping[str, Any], tell: Notify) -> dict[str, Any]:
-    """Run a job with a request; returns the same as `run_unit`.
+    """Store a request on a backup node, run the job that reads it, and return a result like that of `run_unit`.
 
-    A job that an interrupted command left running is awaited. Its result counts only if it had the same request.
-    Raises ClusterError if the request cannot be stored.
+    If an interrupted command left the job running, this waits for it. That result is only used if the job had the
+    same request. Raises ClusterError if the request cannot be stored.
     """
     for _ in range(TRIES):
         write_request(host, FILES[verb].format(database), request)

@@ -23,7 +23,7 @@ PLAN_SECONDS = 120.0
 GTID = re.compile(r"\d+-\d+-\d+(,\d+-\d+-\d+)*")
 PART = r"[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}(:[a-z_][a-z0-9_]*|:\d+(-\d+)?)+"
 GTID_SET = re.compile(rf"{PART}(,{PART})*", re.IGNORECASE)  # format of MySQL
-NodeRequest = Mapping[str, str | bool | int]  # cluster_node/backup/restore_plan.py, Request
+NodeRequest = Mapping[str, str | bool | int]  # for its keys, see `Request` in cluster_node/backup/restore_plan.py
 SERVE = "systemctl start cluster-backup-scratch@{0} >&2; systemctl is-active cluster-backup-scratch@{0}"
 
 
@@ -31,8 +31,14 @@ SERVE = "systemctl start cluster-backup-scratch@{0} >&2; systemctl is-active clu
 class RestoreRequest:
     """The parameters of a restore.
 
-    at: a time or a GTID position; backup: its id; node: the backup node; target: the only node of the database to
-    restore.
+    Attributes:
+        database: The name of the database or file set. It can be None if there is only one database.
+        at: The point to restore to: a time or a GTID position.
+        backup: The id of the backup to restore.
+        node: The backup node to restore from.
+        dry: Whether to show the plan without changing anything.
+        plain: Whether to show the progress as plain lines.
+        target: Only for `--node`. The single database node to restore.
     """
 
     database: str | None
@@ -109,7 +115,10 @@ def restore(workspace: Workspace, request: RestoreRequest) -> RestoreResult:
 def restore_to_scratch(
     run: Run, host: Host, database: str, restore_point: NodeRequest, *, serve: bool = True
 ) -> dict[str, Any]:
-    """Restore on a backup node, and return its answer. serve: start a server on the data."""
+    """Restore a database to a scratch directory on a backup node, and return the node's answer.
+
+    With `serve`, a database server is started on the restored data.
+    """
 
     def tell(node: str, text: str) -> None:
         run.emit(Step("restore", text, node))
@@ -144,7 +153,7 @@ def discard(workspace: Workspace, request: RestoreRequest) -> RestoreResult:
 def plan_on_node(
     host: Host, database: str, restore_point: NodeRequest, seconds: float = PLAN_SECONDS
 ) -> dict[str, Any]:
-    """Return the plan of a restore from the backup node."""
+    """Ask the backup node for the plan of a restore, and return it."""
     answer = ssh.run(host, f"{BACKUP_PROGRAM} plan {database}", stdin=json.dumps(restore_point), timeout=seconds)
     plan = parsed_answer(answer)
     if "why" in plan:
@@ -162,9 +171,9 @@ def plan_on_node(
 def plan_lines(plan: Mapping[str, Any]) -> tuple[str, ...]:
     """Return the backups that a restore uses, as lines."""
     copies, logs = plan["copies"], len(plan["binlogs"])
-    then = f", then {logs} fetches of binary logs" if logs else ""
+    then = f", then {logs} batches of binary logs" if logs else ""
     later = plan.get("later")  # missing in answers of earlier versions
-    more = (f"not applied: {later} later fetches of binary logs; --at selects a later state",) if later else ()
+    more = (f"not applied: {later} later batches of binary logs; --at selects a later state",) if later else ()
     return (f"backups: {', '.join(copies)} ({plan['bytes'] / 1e6:.0f} MB){then}", f"up to: {plan['to']}", *more)
 
 

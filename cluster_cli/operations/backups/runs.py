@@ -44,9 +44,8 @@ def run_all(
 ) -> BackupRuns:
     """Run these steps in order on every backup node, for the selected databases.
 
-    Files of nodes, services and the cluster's own files are included if they are selected, or if nothing is named.
-
-    Raises ClusterError if a job failed. All others are run anyway.
+    File sets and the cluster's own files (topology, secrets and keys) are included if `database` names them or is
+    None. If a job fails, the other jobs of that step still run, and then ClusterError is raised.
     """
     names = selection(workspace, database)
     if database != OWN_FILES:

@@ -24,8 +24,13 @@ CREDENTIALS = "[default]\naws_access_key_id = {}\naws_secret_access_key = {}\n"
 class Credentials:
     """Credentials for a repository in a bucket.
 
-    repository: in restic's format, s3:https://HOST/BUCKET/PREFIX. region, lookup (dns or path): empty for restic's
-    default. authority: CA certificates for the store, as PEM; empty if this machine already trusts it.
+    Attributes:
+        repository: The address in restic's format, "s3:https://HOST/BUCKET/PREFIX".
+        key_id: The access key id.
+        secret: The secret access key.
+        region: The S3 region, or "" for restic's default.
+        lookup: The bucket addressing style, "dns" or "path", or "" for restic's default.
+        authority: The CA certificates of the S3 service in PEM format, or "" if this machine already trusts it.
     """
 
     repository: str

@@ -1,9 +1,13 @@
 """The stages to restore a running database, and to undo that.
 
-Steps that can fail come first: the data is restored on a backup node and copied to the seed (in a Galera group, to
-one more node). Only then is the database fenced, its servers are stopped, and the data is replaced. Applications
-can write again when a write would survive the loss of a node. The other nodes copy the data meanwhile. A note on
-the nodes records the progress. Each stage can be repeated, and does only what is missing.
+Steps that can fail come first: the data is restored on a backup node and copied to the seed, which is the first
+database node to get it (a Galera group also gets it on a second node). Only then are writes blocked (the database
+is "fenced"), the servers are stopped, and the data is replaced. Applications can write again as soon as a write
+would survive the loss of a node. The remaining nodes copy the data meanwhile.
+
+A file on the nodes, the "note", records the progress. Each stage can be repeated, and does only what is missing.
+
+A restore starts a new "history": backups and binary logs from before it cannot be combined with later ones.
 """
 
 import json
@@ -38,8 +42,13 @@ ENGINE_NAMES = {"mariadb": "MariaDB", "mysql": "MySQL"}
 class Job:
     """A restore in progress.
 
-    source: the backup node. note: as on the nodes. restore_point: the request for the backup node. results: for
-    the output.
+    Attributes:
+        run: The run in which the progress is reported.
+        live: The running database.
+        source: The backup node.
+        note: The progress of the restore, as it is stored on the nodes.
+        restore_point: The request for the backup node.
+        results: Values that the stages collect for the command's output.
     """
 
     run: Run
@@ -63,7 +72,7 @@ Stage = tuple[str, str, Callable[[Job], None]]
 
 
 def copy_data(job: Job) -> None:
-    """Restore on the backup node, and copy the data to the first nodes. Live data is not changed."""
+    """Restore on the backup node, and copy the data to the nodes of `first_nodes`. Live data is not changed."""
     states, nodes = data_states(job.live), first_nodes(job.live, job.note)
     copied = all(states[node]["incoming"] for node in nodes)
     if copied or states[job.seed]["before"] or job.note.phase != notes.RESTORING:
@@ -91,15 +100,21 @@ def complete_request(job: Job, states: Mapping[str, exchange.DataState]) -> Node
 
 
 def first_nodes(live: Live, note: Note) -> tuple[str, ...]:
-    """Return the nodes that get the data from the backup node, the seed first. The others copy it from these.
+    """Return the nodes that get the data directly from the backup node, the seed first.
 
-    In a Galera group, these nodes have the same group name and position, so they do not copy from each other.
+    All other nodes copy the data from these nodes. In a Galera group, the returned nodes get the same group UUID
+    and position, so they do not copy from each other.
     """
     return nodes_needed(live, note.seed) if note.group else (note.seed,)
 
 
 def refuse_older_server(written: str, runs: str, node: str, engine: str = ENGINE_NAMES["mariadb"]) -> None:
-    """Raise ClusterError if the data was written by a newer server than the node has."""
+    """Raise ClusterError if the data was written by a newer database server than the node has.
+
+    Args:
+        written: The version of the server that wrote the data.
+        runs: The version of the server on the node.
+    """
     if release(written) > release(runs):
         raise ClusterError(
             f"{node} cannot run on the restored data",
@@ -109,15 +124,15 @@ def refuse_older_server(written: str, runs: str, node: str, engine: str = ENGINE
 
 
 def release(version: str) -> tuple[int, ...]:
-    """Return the first two numbers of a version: 10.11 for 10.11.6-MariaDB-..."""
+    """Return the first two numbers of a version, for example (10, 11) for "10.11.6-MariaDB"."""
     return tuple(int(word) for word in version.split("-")[0].split(".")[:2])
 
 
 def block_writes(job: Job) -> None:
-    """Block all writes, and fetch the last binary logs, so that the old history is complete."""
+    """Block all writes, and back up the last binary logs, so that the backups of the old data are complete."""
     live, states = job.live, data_states(job.live)
     if job.note.phase == notes.FILLING:
-        return  # applications already use it
+        return  # applications already use the restored data
     write_fence(live, live.nodes)
     if job.note.phase not in notes.HALF:
         return
@@ -140,7 +155,10 @@ def make_read_only(live: Live, running: Sequence[str]) -> None:
 
 
 def fetch_last_logs(job: Job) -> None:
-    """Fetch the last binary logs before the data is replaced. If that fails, the old data is still moved aside."""
+    """Back up the last binary logs before the data is replaced.
+
+    A failure is only reported, because the old data is not deleted but moved aside.
+    """
     for host in backup_nodes(job.live.workspace, job.live.name):
         row = fetch_binlogs(host, job.live.name)
         if not row["ok"]:
@@ -161,7 +179,11 @@ def record_next_numbers(job: Job, running: Sequence[str]) -> None:
 
 
 def avoid_used_numbers(job: Job, next_number: int) -> None:
-    """Use only the seed's data if its first number was used meanwhile, and choose a later one."""
+    """Choose a higher first transaction number if the live database has passed the planned one meanwhile.
+
+    The restored data was prepared with the planned number. So only the seed's copy is used then, and all other
+    nodes copy from the seed.
+    """
     if next_number - MILLION > job.note.sequence:
         job.live.tell(
             "", "many transactions were written meanwhile, so all other nodes copy the data from the seed"
@@ -222,7 +244,7 @@ def record_new_history(job: Job, to: str) -> None:
 
 
 def start_with_restored_data(job: Job) -> None:
-    """Start the seed, and let as many nodes copy its data as a durable write needs."""
+    """Start the seed, and let enough nodes copy its data so that a write survives the loss of a node."""
     live, note = job.live, job.note
     if note.phase == notes.FILLING:
         return
@@ -259,7 +281,10 @@ def start_seed(job: Job) -> None:
 
 
 def join_nodes(live: Live, nodes: Sequence[str]) -> None:
-    """Let these nodes join as in `up`; with all of them, also the arbiter."""
+    """Apply the database roles to these nodes, as `cluster up` does, so that they join the database.
+
+    If these are all nodes of the database, the arbiter is included.
+    """
     arbiter = getattr(live.database, "arbiter", None) if set(nodes) == set(live.nodes) else None
     live.apply([*nodes, *([arbiter] if arbiter else [])], {})
 
@@ -301,7 +326,7 @@ def start_full_backups(live: Live) -> None:
 
 
 def return_data(job: Job) -> None:
-    """Return each node to its own data."""
+    """Put each node's previous data back."""
     live = job.live
     states = data_states(live)
     if job.note.phase != notes.UNDOING or not any_replaced(states):
@@ -321,14 +346,15 @@ def any_replaced(states: Mapping[str, exchange.DataState]) -> bool:
 def begin_undo(job: Job) -> None:
     """Record the undo, and block writes."""
     if job.note.phase not in (notes.UNDOING, notes.REOPENING):
-        in_use = job.note.phase in (notes.FILLING, notes.RESTORED)  # otherwise, the fence is that of the restore
+        # in other phases, the restore itself has blocked the writes
+        in_use = job.note.phase in (notes.FILLING, notes.RESTORED)
         job.update_note(phase=notes.UNDOING, fenced=is_fenced(job.live) if in_use else job.note.fenced)
     if job.note.phase == notes.UNDOING and any_replaced(data_states(job.live)):
         block_writes(job)
 
 
 def start_with_previous_data(job: Job) -> None:
-    """Start the servers with their previous data. MySQL does not reuse numbers that were used since."""
+    """Start the servers with their previous data. For MySQL, first mark the GTIDs used since then as executed."""
     live, note = job.live, job.note
     if note.phase == notes.UNDOING and note.unspent and any_replaced(data_states(live)):
         step_on_all(live, live.nodes, "spend", stdin=note.unspent)

@@ -1,4 +1,4 @@
-"""`cluster restore --before-query`: find the point in time just before a statement, in the fetched binary logs."""
+"""`cluster restore --before-query`: find the point in time just before a statement, in backed-up binary logs."""
 
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
@@ -21,16 +21,20 @@ from cluster_cli.operations.backups.restoring import (
 from cluster_cli.render.workspace import Workspace
 
 DEFAULT_PERIOD = timedelta(days=1)
-Row = Mapping[str, Any]  # cluster_node/backup/statements.py, Statement
+Row = Mapping[str, Any]  # for its keys, see `Statement` in cluster_node/backup/statements.py
 
 
 def find_statement(
     workspace: Workspace, request: RestoreRequest, pattern: str, since: str | None
 ) -> RestoreRequest | RestoreResult:
-    """Return the request with the position just before the statement. Return several matches of a dry run.
+    """Search the binary logs for a statement, and return the request with the position just before it.
 
-    pattern: a regular expression; since: start of the search, by default a day ago. Raises ClusterError if nothing
-    or more than one statement matches.
+    If several statements match in a dry run, they are returned as the result instead. Otherwise, ClusterError is
+    raised unless exactly one statement matches.
+
+    Args:
+        pattern: A regular expression for the statement.
+        since: The time at which the search starts. The default is one day ago.
     """
     host, database = (
         source_node(workspace, request),
@@ -45,7 +49,7 @@ def find_statement(
     for row in rows:
         click.echo(f"{row['at']} UTC  {row['gtid']}  --at {row['before'] or 'nothing before'}", err=True)
         click.echo("".join(f"    {line}\n" for line in row["text"].splitlines()), err=True, nl=False)
-    searched = f"searched {answer['fetches']} fetches of binary logs since {answer['from']} UTC"
+    searched = f"searched {answer['fetches']} batches of binary logs since {answer['from']} UTC"
     if not rows:
         hint = "search from an earlier time: --since TIME"
         if without_text := answer["mute"]:

@@ -16,9 +16,10 @@ COMMAND = "if systemctl is-enabled --quiet {1}; then systemctl {0} {1}; fi"
 
 @contextmanager
 def stopped(hosts: Sequence[Host], files: FileSet) -> Iterator[None]:
-    """Stop the units of snapshots on these nodes during the block, each on all of them before the next one.
+    """Keep the service of a snapshot file set stopped on these nodes while the `with` block runs.
 
-    Other files have no units. Raises ClusterError if a unit does not stop or start.
+    Each systemd unit is stopped on all nodes before the next unit. For a plain file set, nothing is stopped.
+    Raises ClusterError if a unit does not stop or start.
     """
     units = files.units if isinstance(files, Snapshots) else ()
     try:

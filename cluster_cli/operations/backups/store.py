@@ -20,7 +20,8 @@ from cluster_cli.topology.backup import OWN_FILES
 
 SFTP = "sftp:"
 META = "meta:"
-PARTS = ("config", "keys", "snapshots", "index", "data")  # of a repository, without stale locks
+# the parts of a repository to copy; `locks` could be stale
+PARTS = ("config", "keys", "snapshots", "index", "data")
 READ_ONLY = ("--no-lock", "--no-cache", "--password-file", "/dev/stdin")
 LIST_SECONDS = 600.0
 WRONG_KEY = ("wrong password", "no key found")  # restic's errors for a wrong key
@@ -41,7 +42,13 @@ Source = Path | s3.Credentials  # a directory, or a bucket
 
 @dataclass(frozen=True)
 class Store:
-    """A repository. node: its backup node; bundle: the newest version of the cluster's own files."""
+    """A backup repository that has been opened.
+
+    Attributes:
+        source: The location from which the repository is read.
+        node: The backup node to which the repository belongs.
+        bundle: The newest version of the cluster's own files (topology, secrets and keys) in the repository.
+    """
 
     source: Source
     node: str
@@ -49,10 +56,13 @@ class Store:
 
 
 def fetch_source(store: str, copy_folder: Path, access: s3.Credentials | None = None) -> Source:
-    """Return a readable source for a store. One on an SFTP server is first copied to `copy_folder`.
+    """Return a location from which restic can read a repository. Raises ClusterError if there is no repository.
 
-    An interrupted copy is resumed. store: a path, or sftp:USER@HOST:PATH. access: the credentials for one in a
-    bucket. Raises ClusterError if there is no repository.
+    Args:
+        store: A path, or "sftp:USER@HOST:PATH".
+        copy_folder: The directory to which a repository on an SFTP server is copied first. An interrupted copy is
+            resumed.
+        access: The credentials for a repository in a bucket. If they are given, `store` is ignored.
     """
     if access:
         return access
@@ -156,7 +166,7 @@ def read(source: Source, keys: Keys) -> Store:
 
 
 def refuse_unreadable_bucket(source: Source, error: str) -> None:
-    """Raise ClusterError if the bucket cannot be opened, rather than the repository in it. error: from restic."""
+    """Raise ClusterError if restic's `error` is about access to the bucket, and not about a wrong repository key."""
     if isinstance(source, s3.Credentials) and not any(words in error for words in WRONG_KEY):
         hint = next((hint for words, hint in HINTS.items() if words in error), "")
         raise ClusterError(UNREADABLE, where=location(source), why=error, hint=hint)
@@ -172,7 +182,7 @@ def newest_bundle(source: Source, key: str, recovery: str, snapshots: list[Mappi
         raise ClusterError(
             "the cluster's own files are not in this repository",
             where=location(source),
-            why="it is older than such backups, or its copy is incomplete",
+            why="it was created before these files were included in backups, or its copy is incomplete",
             hint="use another copy, or restore the databases manually, as described in the sheet",
         )
     meta, snapshot = versions[-1]

@@ -9,7 +9,8 @@ from cluster_cli.services.database.sql import MARIADB_COMMAND
 from cluster_cli.topology.names import domain_id
 from cluster_node.mysql.gtid_sets import GtidSet
 
-RESTORED = "restored"  # a kind without position (cluster_node/backup/backup.py)
+# entries of this kind only mark a restore, and have no position (cluster_node/backup/backup.py)
+RESTORED = "restored"
 BINLOG_POSITION = f'{MARIADB_COMMAND} -BNe "SELECT @@gtid_binlog_pos"'
 GTID_SETS = (
     "mysql --no-defaults --connect-timeout=3 -BN --raw -e \"SELECT REPLACE(@@GLOBAL.gtid_executed, '\\n', '');"
@@ -28,7 +29,7 @@ def next_sequence(live: Live, running: Sequence[str]) -> int:
 def used_gtids(live: Live, running: Sequence[str], before: str) -> GtidSet:
     """Return the GTIDs of MySQL that count as used: all used ones, and a range of more than a million beyond them.
 
-    before: what counted as used until now.
+    `before` is the GTID set that counted as used until now. It is included.
     """
     return gtid_numbers.used_range(
         text for text in (*node_answers(live, running, GTID_SETS), *backup_positions(live), before) if ":" in text

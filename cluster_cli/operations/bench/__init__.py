@@ -1,1 +1,1 @@
-"""Load on a frontend or a database, and what its clients notice."""
+"""Put load on a frontend or a database, and measure the throughput, latency and errors that clients see."""

@@ -1,4 +1,4 @@
-"""What happens to a load balancer during the load: a reload, and a server that is drained and undrained."""
+"""Change a load balancer while it is under load: reload it, or drain a server for a few seconds."""
 
 from collections.abc import Callable, Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor
@@ -16,14 +16,14 @@ from cluster_cli.operations.bench.servers import Counts, counts
 from cluster_cli.render.workspace import Workspace
 from cluster_cli.topology.backends import Backend
 
-BEFORE_SECONDS = 1.0  # of load before the change
-# The node itself undrains the server, also if this machine fails.
+BEFORE_SECONDS = 1.0  # how long the load runs before the change
+# Runs a command in the background on the node, so that the server is undrained even if this machine fails.
 LATER = "systemd-run --quiet --collect sh -c {command}"
 
 
 @dataclass(frozen=True)
 class Balancer:
-    """A running load balancer. backends: of the measured frontend."""
+    """A running load balancer. `backends` has only the backends of the measured frontend."""
 
     hosts: Sequence[Host]
     engine: str
@@ -37,7 +37,7 @@ class Balancer:
         return cls(hosts, known.engine, {each: known.backends[each] for each in backends})
 
     def counts(self) -> Counts:
-        """Return how many requests each server got; nothing with nginx, which does not count them."""
+        """Return how many requests each server got. The result is empty for nginx, which does not count them."""
         return counts(ask_haproxy(self.hosts, "show stat").values()) if self.engine == "haproxy" else {}
 
     def reload(self) -> None:
@@ -45,7 +45,10 @@ class Balancer:
         self._on_all(f"systemctl reload {self.engine}")
 
     def drain(self, server: str, seconds: float) -> None:
-        """Send no new clients to BACKEND/SERVER for some seconds. Raises ClusterError if that fails."""
+        """Send no new clients to `server`, given as "BACKEND/SERVER", for `seconds`.
+
+        Raises ClusterError on failure.
+        """
         ready = f"sleep {seconds:g}; echo set server {server} state ready | {ADMIN_SOCKET}"
         later = LATER.format(command=ssh.quoted(ready))
         drain = f'answer=$(echo set server {server} state drain | {ADMIN_SOCKET}); test -z "$answer" || '
@@ -60,9 +63,10 @@ class Balancer:
                 raise ClusterError(what, where=answer.node, why=why, hint="see: cluster status")
 
     def expendable(self, got: Counts) -> str:
-        """Return a server without which others serve the clients, as BACKEND/SERVER; empty if there is none.
+        """Return a server that can be drained because another server of its backend is up, or "" if there is none.
 
-        got: the requests of each server during the load.
+        The result has the format "BACKEND/SERVER". `got` has the number of requests that each server got during
+        the load.
         """
         answers = [Outcome(0, text, "") for text in ask_haproxy(self.hosts, "show stat").values()]
         drained = {key for answer in answers for key in drained_servers(answer)}
@@ -81,7 +85,10 @@ class Balancer:
 
 @contextmanager
 def meanwhile(action: Callable[[], None]) -> Iterator[None]:
-    """Do something soon after the begin of the block, and wait for its end. Raises its error."""
+    """Run `action` in a thread shortly after the `with` block starts.
+
+    At the end of the block, wait for the action, and raise its exception if it failed.
+    """
 
     def soon() -> None:
         sleep(BEFORE_SECONDS)

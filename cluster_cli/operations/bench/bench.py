@@ -19,7 +19,7 @@ FILE, PAGE = "bench.json", "bench.html"
 
 
 def bench(run: Run, target: Target, settings: Settings) -> dict[str, Any]:
-    """Measure a target, and return the document. If too many requests fail, the run fails."""
+    """Measure a target, and return the JSON document of the result. If too many requests fail, the run fails."""
     began = time.time()
     found = (measure_database if target.database else measure_frontend)(run, target, settings)
     slo = run.workspace.topology.slo

@@ -1,4 +1,4 @@
-"""Measure a database with transactions in a schema of its own, which is removed at the end."""
+"""Measure a database with transactions in a temporary schema, which is removed at the end."""
 
 from collections.abc import Mapping
 from datetime import timedelta
@@ -44,7 +44,7 @@ def measure_database(run: Run, target: Target, settings: Settings) -> Measured:
 
 
 def files_for(workspace: Workspace, client: ClientSettings, address: str) -> Mapping[str, str]:
-    """Return the files of sysbench: its options, and the certificates, which have fixed names."""
+    """Return the files for sysbench by name: its options, and the certificates under the names that it expects."""
     issuing = tls_authority_of(workspace).issuing()
     cluster = workspace.topology.name
     key, certificate = client_certificate(issuing, cluster, "cluster bench", now(), CERTIFICATE_LIFE)

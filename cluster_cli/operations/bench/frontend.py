@@ -9,7 +9,7 @@ from cluster_cli.operations.bench.targets import Target, backends_of
 from cluster_cli.runs.run import Run
 from cluster_cli.services.load_balancer.backend_variables import cookie_name
 
-CLIENTS, SECONDS = 4, 1  # of the clients that keep a cookie
+CLIENTS, SECONDS = 4, 1  # the number of clients and the duration of the test for sticky cookies
 
 
 def measure_frontend(run: Run, target: Target, settings: Settings) -> Measured:
@@ -43,6 +43,9 @@ def add_stickiness(run: Run, target: Target, url: str, settings: Settings, found
 
 
 def by_source(found: Measured) -> Sticky:
-    """Return whether one server got all requests of the load, because all came from one address."""
+    """Return the result for `sticky: source`.
+
+    All requests came from one address, so one server should have all.
+    """
     sent = found.parts[NORMAL].requests - found.parts[NORMAL].failed
     return Sticky("source", 1, sent, max(0, sent - max((each.requests for each in found.servers), default=0)))

@@ -15,7 +15,7 @@ from cluster_cli.nodes import ssh
 from cluster_cli.operations.drills.clients import on_node
 
 HERE = [sys.executable, "-m", "cluster_node.drill.load"]
-START_SECONDS = 30  # to connect, and for requests that last longer than the load
+START_SECONDS = 30  # extra time to connect, and to finish the last requests
 END_SECONDS = 5
 FATAL = "FATAL: "
 
@@ -25,10 +25,15 @@ class FailedError(ClusterError):
 
 
 def generate(words: Sequence[str], files: Mapping[str, str], host: Host | None, *, seconds: float) -> str:
-    """Return the output of a load generator, which starts in a directory with these files.
+    """Run a load generator, and return its output.
 
-    host: runs it; None for this machine. seconds: how long it runs. Raises FailedError if it ends early, and
-    ClusterError if it is missing.
+    Raises FailedError if it ends early, and ClusterError if it is not installed.
+
+    Args:
+        words: The command with its arguments.
+        files: The files that are created in its working directory, as text by name.
+        host: The node that runs it, or None for this machine.
+        seconds: How long the load lasts.
     """
     place, program = host.name if host else "this machine", words[0]
     parts = [files_of("drill.load")] if host else []
@@ -54,7 +59,7 @@ def ask(command: Sequence[str], text: str, seconds: float) -> tuple[str, str]:
             stdout=subprocess.PIPE,
             stderr=errors,
             text=True,
-            start_new_session=True,  # Ctrl-C ends this command, which ends the program
+            start_new_session=True,  # Ctrl-C reaches only this command, which then stops the program
         ) as process,
     ):
         assert process.stdin
@@ -65,7 +70,7 @@ def ask(command: Sequence[str], text: str, seconds: float) -> tuple[str, str]:
             process.stdin.write(text)
             process.stdin.flush()
             answer = process.stdout.read()
-        except BrokenPipeError:  # the errors say why
+        except BrokenPipeError:  # the program has exited; its error output says why
             answer = ""
         finally:
             limit.cancel()
@@ -83,7 +88,7 @@ def end(process: subprocess.Popen[str]) -> None:
 
 
 def refuse_missing(program: str, host: Host | None) -> None:
-    """Raise ClusterError (exit 2) if a load generator is not installed. host: runs it; None for this machine."""
+    """Raise ClusterError (exit 2) if a load generator is not installed on `host` (None for this machine)."""
     if not host and not shutil.which(program):
         raise missing(program, host)
     if host and (answer := ssh.run(host, f"command -v {program}", sudo=False)).rc:
@@ -97,7 +102,11 @@ def refuse_missing(program: str, host: Host | None) -> None:
 
 
 def short(text: str) -> str:
-    """Return the cause of an error: the lines that sysbench marks, without those about its own functions."""
+    """Return the cause from a load generator's error output.
+
+    For sysbench, that is its "FATAL:" lines, except those that only name a failed function. Otherwise it is the
+    last line.
+    """
     lines = [line for line in text.splitlines() if line.strip()] or ["it ended without a message"]
     marked = [line.removeprefix(FATAL) for line in lines if line.startswith(FATAL)]
     return "; ".join(line for line in marked if not line.startswith("`")) or lines[-1]

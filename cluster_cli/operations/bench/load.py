@@ -1,4 +1,4 @@
-"""What the clients of a load generator noticed."""
+"""The throughput, latency and errors that a load generator measured."""
 
 from collections.abc import Mapping
 from dataclasses import asdict, dataclass
@@ -9,8 +9,11 @@ from typing import Any
 class Load:
     """The result of a load generator.
 
-    requests: all, also those that failed; for a database, its transactions. latency: milliseconds by percentile,
-    such as `99`, and the longest as `100`. errors: the number of failures by reason.
+    Attributes:
+        requests: The number of requests, including failed ones. For a database, these are transactions.
+        seconds: How long the load lasted.
+        latency: The latency in milliseconds by percentile, for example "99". The key "100" has the maximum.
+        errors: The number of failures by reason.
     """
 
     requests: int

@@ -1,4 +1,4 @@
-"""The parts of a measurement: load while nothing happens, during a reload, and while a server is drained."""
+"""The parts of a measurement: load in normal operation, during a reload, and while a server is drained."""
 
 from collections.abc import Callable
 from dataclasses import dataclass
@@ -14,15 +14,19 @@ from cluster_cli.operations.bench.servers import shares
 from cluster_cli.operations.bench.targets import Target, backends_of
 from cluster_cli.runs.run import Run
 
-AFTER_SECONDS = 1.0  # of load after the drained server is back
+AFTER_SECONDS = 1.0  # how long the load continues after the drained server is back
 
 
 @dataclass(frozen=True)
 class Settings:
-    """How to measure.
+    """The options of a measurement.
 
-    host: sends the load; None for this machine. seconds: of each part. only_load: do not touch the load balancer.
-    path: of the page that HTTP requests ask for.
+    Attributes:
+        connections: The number of concurrent connections.
+        seconds: The duration of each part.
+        host: The node that sends the load, or None for this machine.
+        only_load: Whether to skip the parts that reload the load balancer and drain a server.
+        path: The path that HTTP requests ask for.
     """
 
     connections: int
@@ -33,7 +37,7 @@ class Settings:
 
 
 def measure(run: Run, target: Target, settings: Settings, load: Callable[[], Load]) -> Measured:
-    """Measure a frontend or a database. load: sends the load of one part."""
+    """Measure a frontend or a database. `load` is called once for each part, and sends the load."""
     if not target.balancer:
         return Measured({NORMAL: normal(run, target, load)})
     topology = run.workspace.topology
@@ -51,7 +55,7 @@ def measure(run: Run, target: Target, settings: Settings, load: Callable[[], Loa
 
 
 def normal(run: Run, target: Target, load: Callable[[], Load]) -> Load:
-    """Return the load while nothing happens. Raises ClusterError if no request succeeds."""
+    """Send load in normal operation, and return the result. Raises ClusterError if no request succeeds."""
     with run.stage(NORMAL, f"load on {target.name}"):
         found = attempt(load)
         if found.failed == found.requests:
@@ -62,7 +66,7 @@ def normal(run: Run, target: Target, load: Callable[[], Load]) -> Load:
 
 
 def attempt(load: Callable[[], Load]) -> Load:
-    """Return the load. If its program ended early, that is a failure of the service, and counts as one request."""
+    """Send load, and return the result. A load generator that ends early counts as one failed request."""
     try:
         return load()
     except FailedError as error:
@@ -70,7 +74,7 @@ def attempt(load: Callable[[], Load]) -> Load:
 
 
 def change(run: Run, balancer: Balancer, found: Measured, settings: Settings, load: Callable[[], Load]) -> None:
-    """Measure the load during a reload, and while a server is drained, if others can serve its clients."""
+    """Send load during a reload, and then while a server is drained if another server can take its clients."""
     with run.stage(RELOAD, "reload the load balancer"), meanwhile(balancer.reload):
         found.parts[RELOAD] = attempt(load)
     server = balancer.expendable({(each.backend, each.server): each.requests for each in found.servers})
