@@ -1,4 +1,4 @@
-"""The clusters that this account has used, from the histories on this machine."""
+"""List the clusters that the current user has managed, from the run histories on this machine."""
 
 from collections.abc import Iterator
 from pathlib import Path
@@ -13,7 +13,7 @@ SCHEMA_VERSION = 1
 
 
 def document(root: Path | None = None) -> dict[str, Any]:
-    """Return the document of `cluster list -o json`. root: the directory with a state directory per cluster."""
+    """Return the document of `cluster list -o json`. `root` contains the state directory of each cluster."""
     return {"schema_version": SCHEMA_VERSION, "clusters": list(used_clusters(root or user_state_path("cluster")))}
 
 

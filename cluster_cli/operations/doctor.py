@@ -14,9 +14,11 @@ OLDEST = (3, 11)
 
 
 def examine(cluster: Path | None, engine: str | None) -> list[Check]:
-    """Return all checks.
+    """Run all checks, and return their results.
 
-    cluster: a topology, to check its engine; engine: check this one. Default: the installed engine.
+    Args:
+        cluster: A topology whose container engine is checked.
+        engine: The container engine to check. Without either argument, the installed engine is checked.
     """
     results = [*python_checks(), *program_checks(), *shipped_checks()]
     if engine is None and cluster is not None:

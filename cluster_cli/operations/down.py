@@ -32,8 +32,10 @@ def remove_lab(workspace: Workspace, notify: Callable[[str, str], None]) -> list
 class Undone:
     """What was removed from a node.
 
-    back: units that run again with their previous configuration; removed: numbers of packages and files; left:
-    what is kept, with the reason.
+    Attributes:
+        back: The systemd units that run again with their previous configuration.
+        removed: The numbers of removed packages and files.
+        left: What was kept, with the reason.
     """
 
     node: str
@@ -43,9 +45,9 @@ class Undone:
 
 
 def remove_from_machines(run: Run, nodes: Sequence[str] = ()) -> tuple[Outcome, list[Undone]]:
-    """Undo all changes that are recorded on these nodes, or on all. Unreachable nodes are in the outcome.
+    """Undo all changes that are recorded on these nodes, or on all. The outcome lists the unreachable nodes.
 
-    Services that ran before the cluster start again only if all nodes are removed.
+    Services that ran before the cluster was set up are started again only if all nodes are removed.
     """
     outcome, undone = Outcome(), []
 

@@ -45,13 +45,13 @@ def top(latency: float, ends: Scale) -> float:
 
 
 def columns(percentiles: Sequence[str]) -> Iterator[tuple[float, str]]:
-    """Yield the place of each percentile in the plot, in percent, and its name."""
+    """Yield the horizontal position of each percentile in the plot, in percent, and its label."""
     step = 100 / max(1, len(percentiles) - 1)
     for number, name in enumerate(percentiles):
         yield round(number * step, 1), "longest" if name == "100" else f"{name} %"
 
 
 def points(latency: Mapping[str, float], ends: Scale) -> str:
-    """Return the line of a part in the plot."""
+    """Return the SVG points of the latency curve of one part of the measurement."""
     places = (place for place, _ in columns(list(latency)))
     return " ".join(f"{place},{top(value, ends)}" for place, value in zip(places, latency.values(), strict=True))

@@ -15,7 +15,9 @@ NORMAL, STICKY, RELOAD, DRAIN = "normal", "sticky", "reload", "drain"  # the par
 class Sticky:
     """Whether clients stay with their server.
 
-    by: cookie or source. moved: how many of their requests went to another server than the one before.
+    Attributes:
+        by: How the load balancer recognizes a client: "cookie" or "source" (its address).
+        moved: The number of requests that went to another server than the client's previous request.
     """
 
     by: str
@@ -26,10 +28,14 @@ class Sticky:
 
 @dataclass
 class Measured:
-    """What was measured.
+    """The results of all parts of a measurement.
 
-    parts: the load by part. drained: the server that was drained, as BACKEND/SERVER. notes: what could not be
-    measured, and what could not be undone.
+    Attributes:
+        parts: The load generator's result for each part.
+        servers: The share of the requests that each server got.
+        sticky: The result of the stickiness test, or None if it did not run.
+        drained: The server that was drained, as "BACKEND/SERVER".
+        notes: Remarks for the user about what could not be measured or undone.
     """
 
     parts: dict[str, Load] = field(default_factory=dict)

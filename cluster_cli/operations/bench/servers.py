@@ -14,10 +14,11 @@ Counts = Mapping[tuple[str, str], int]  # by backend and server
 
 @dataclass(frozen=True)
 class Share:
-    """The requests that a server got, also from other clients.
+    """The requests that a server got, including those of clients other than the load generator.
 
-    percent: its share of its backend. by_weight: the share according to the weights; None if the backend does not
-    choose by weight.
+    Attributes:
+        percent: The server's share of the requests of its backend.
+        by_weight: The share that the weights predict, or None if the backend does not choose by weight.
     """
 
     backend: str
@@ -28,7 +29,10 @@ class Share:
 
 
 def counts(answers: Iterable[str]) -> Counts:
-    """Return the requests of each server, added up over all load balancers. answers: to `show stat`."""
+    """Return the number of requests of each server, added up over all nodes of the load balancer.
+
+    `answers` has the output of haproxy's `show stat` from each node.
+    """
     total = dict[tuple[str, str], int]()
     for text in answers:
         for key, number in requests_by_server(Outcome(0, text, "")).items():

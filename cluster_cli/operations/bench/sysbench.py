@@ -1,4 +1,4 @@
-"""sysbench: transactions of a shop-like application on a database, in a schema of their own."""
+"""Run sysbench's OLTP transactions on a database, in a separate schema."""
 
 import re
 from collections.abc import Iterator, Mapping, Sequence
@@ -25,7 +25,7 @@ COUNTS = {
 
 
 def config(address: str, port: int, user: str, password: str, schema: str) -> str:
-    """Return the file with the options."""
+    """Return the text of sysbench's configuration file."""
     options = {
         "db-driver": "mysql",
         "mysql-host": address,
@@ -48,13 +48,13 @@ def prepare(files: Mapping[str, str], host: Host | None) -> None:
 
 
 def load(files: Mapping[str, str], host: Host | None, *, connections: int, seconds: int) -> Load:
-    """Run transactions for some seconds, each connection the next one as soon as it has ended the last."""
+    """Run transactions for `seconds`. Each connection starts a transaction as soon as its previous one ends."""
     options = [f"--config-file={CONFIG}", f"--threads={connections}", f"--time={seconds}"]
     return measured(generate(["sysbench", *options, TEST, "run"], files, host, seconds=seconds))
 
 
 def measured(output: str) -> Load:
-    """Return the result in the output."""
+    """Parse the output of sysbench."""
     found = {name: re.search(pattern, output) for name, pattern in COUNTS.items()}
     if absent := [name for name, match in found.items() if not match]:
         raise ClusterError("the output of sysbench has another form", why=f"it has no {absent[0]}")
@@ -69,7 +69,10 @@ def measured(output: str) -> Load:
 
 
 def percentiles(output: str, longest: float) -> Iterator[tuple[str, float]]:
-    """Yield the latency at each percentile, from the histogram, whose steps can exceed the longest."""
+    """Yield the latency at each percentile, from sysbench's histogram.
+
+    A bucket's value can exceed `longest`, the maximum measured latency, so the values are limited to it.
+    """
     bins: Sequence[tuple[float, int]] = [(float(value), int(count)) for value, count in BIN.findall(output)]
     sums = list(accumulate(count for _, count in bins))
     for percentile in PERCENTILES if sums else ():

@@ -14,16 +14,21 @@ from cluster_cli.topology.frontends import Frontend
 from cluster_cli.topology.load_balancers import LoadBalancer
 from cluster_cli.topology.model import Topology
 
-DATABASE = "database/"  # begin of the names of databases, as in the names of drills
+DATABASE = "database/"  # the prefix of database targets, as in the names of drills
 
 
 @dataclass(frozen=True)
 class Target:
-    """Something to measure.
+    """A frontend, web server or database to measure.
 
-    address: for people. nodes: all that work for its clients. host: the name that requests ask for. balancer,
-    frontend: the load balancer before it; empty if there is none. impossible: why it cannot be measured; empty if
-    it can.
+    Attributes:
+        name: The name by which the user selects the target.
+        address: The URL of an HTTP target. For a database, a description of where clients connect.
+        nodes: All nodes that serve the target's clients.
+        host: The value of the Host header in HTTP requests.
+        balancer: The load balancer in front of the target, or "" if there is none.
+        frontend: The frontend of that load balancer.
+        impossible: The reason why the target cannot be measured, or "" if it can.
     """
 
     name: str
@@ -108,7 +113,7 @@ def refuse_serving(topology: Topology, target: Target, node: str) -> None:
     if node in target.nodes:
         others = [name for name in topology.nodes if name not in target.nodes]
         hint = f"use another node: --clients-on {others[0]}" if others else "run it on this machine"
-        why = f"it works for the clients of {target.name}"
+        why = f"it serves the clients of {target.name}"
         raise ClusterError(f"{node} cannot send the load", why=why, hint=hint, code=Exit.USAGE)
 
 
@@ -123,7 +128,7 @@ def consequence(target: Target, *, only_load: bool) -> str:
     """Return what will happen to the cluster, for the confirmation."""
     if not target.balancer or only_load:
         return f"{target.name} will be under load"
-    return f"{target.name} will be under load, {target.balancer} reloaded, and one of its servers drained shortly"
+    return f"{target.name} will be under load; {target.balancer} will be reloaded, and one server drained briefly"
 
 
 def document(known: Sequence[Target]) -> dict[str, Any]:

@@ -1,4 +1,4 @@
-"""The words for results, which the terminal and the report share."""
+"""Format results as text, for both the terminal and the HTML report."""
 
 from collections.abc import Mapping
 from typing import Any
@@ -11,7 +11,7 @@ TITLES = {NORMAL: "normal", RELOAD: "during a reload", DRAIN: "during a drain"}
 
 
 def unit(target: str) -> str:
-    """Return what is counted."""
+    """Return the word for what is counted: "transactions" for a database, otherwise "requests"."""
     return "transactions" if target.startswith(DATABASE) else "requests"
 
 
@@ -27,7 +27,7 @@ def milliseconds(value: float | None) -> str:
 
 
 def stickiness(row: Mapping[str, Any]) -> str:
-    """Return whether clients stayed with their server."""
+    """Return a sentence that says whether clients stayed with their server."""
     who = f"{count(row['clients'], 'client')} with {'a cookie' if row['by'] == 'cookie' else 'the same address'}"
     if row["moved"]:
         return f"{who}: {row['moved']} of {row['requests']} requests went to another server"

@@ -12,7 +12,7 @@ from cluster_cli.operations.bench.load import Load
 from cluster_cli.operations.bench.result import Sticky
 
 LOAD, STICKY = "load.lua", "sticky.lua"
-TIMEOUT_SECONDS = 2  # after which a request has failed, as for the clients of drills
+TIMEOUT_SECONDS = 2  # a request without an answer by then has failed; drills use the same limit
 ERRORS = {
     "connect": "no connection",
     "read": "the connection was closed before the answer",
@@ -23,9 +23,11 @@ ERRORS = {
 
 
 def load(url: str, name: str, host: Host | None, *, connections: int, seconds: int) -> Load:
-    """Send requests for some seconds, on each connection the next one after an answer.
+    """Send requests for `seconds`. Each connection sends a request as soon as its previous one is answered.
 
-    name: of the host that the requests ask for. host: sends them; None for this machine.
+    Args:
+        name: The value of the Host header.
+        host: The node that sends the requests, or None for this machine.
     """
     words = command(LOAD, url, name, threads=1, connections=connections, seconds=seconds)
     return measured(generate(words, script(LOAD), host, seconds=seconds))
@@ -38,7 +40,7 @@ def sticky(url: str, name: str, cookie: str, host: Host | None, *, clients: int,
 
 
 def command(file: str, url: str, name: str, *, threads: int, connections: int, seconds: int) -> list[str]:
-    """Return the command for a script."""
+    """Return the wrk command that runs the Lua script `file`. `name` is the value of the Host header."""
     numbers = [f"-t{threads}", f"-c{connections}", f"-d{seconds}s", "--timeout", f"{TIMEOUT_SECONDS}s"]
     return ["wrk", *numbers, "-s", file, "-H", f"Host: {name}", url]
 
@@ -49,7 +51,7 @@ def script(name: str) -> dict[str, str]:
 
 
 def measured(output: str) -> Load:
-    """Return the result of the load. wrk counts only requests that had an answer."""
+    """Parse the output of load.lua. wrk counts only answered requests, so the unanswered ones are added."""
     found = next(results(output))
     errors = {ERRORS[name]: count for name, count in found["errors"].items() if count}
     unanswered = sum(count for name, count in found["errors"].items() if name != "status")
@@ -57,7 +59,7 @@ def measured(output: str) -> Load:
 
 
 def stickiness(output: str) -> Sticky:
-    """Return the result of the clients with a cookie."""
+    """Parse the output of sticky.lua."""
     rows = list(results(output))
     return Sticky(
         "cookie",

@@ -13,12 +13,17 @@ from cluster_cli.render.workspace import Workspace
 from cluster_cli.topology.fields import SECOND
 from cluster_cli.topology.model import Topology
 
-MEASUREMENTS = 2  # a shorter fault can be over before it is measured
+MEASUREMENTS = 2  # the number of monitoring intervals that a fault must last; a shorter one can go unnoticed
 
 
 @dataclass(frozen=True)
 class Noticed:
-    """The alerts of a drill. names: those that noticed the fault. missing: why it failed; empty if it did not."""
+    """The alerts of a drill.
+
+    Attributes:
+        names: The expected alerts that were pending or firing during the drill.
+        missing: The reason why the drill fails because of its alerts, or "" if it does not.
+    """
 
     names: tuple[str, ...] = ()
     missing: str = ""
@@ -30,7 +35,7 @@ def shortest(topology: Topology) -> int:
 
 
 def noticed(workspace: Workspace, fault: Fault, began: float, ended: float) -> Noticed:
-    """Return which of the expected alerts were pending, which precedes firing, or firing.
+    """Return which of the fault's expected alerts were pending or firing since the fault began.
 
     Raises ClusterError if no monitoring node answers.
     """

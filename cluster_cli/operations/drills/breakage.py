@@ -13,7 +13,7 @@ from cluster_cli.runs.run import Run
 
 
 class Breakage:
-    """Faults that end with the block."""
+    """A context manager that ends all added faults when the `with` block exits."""
 
     def __init__(self, run: Run, guard: Guard) -> None:
         self.run, self.guard = run, guard
@@ -29,10 +29,10 @@ class Breakage:
             list(pool.map(lambda leftover: self.guard.undo(leftover["node"], leftover), self.leftovers))
 
     def add(self, victim: Victim, request: Mapping[str, Any], seconds: float) -> float:
-        """Cause a fault on a node, and return the Unix time of its begin."""
+        """Cause a fault on a node, and return the Unix time at which it began."""
         node = victim.host.name
         without_power, is_lab = request["fault"] == NO_POWER, victim.workspace.topology.is_lab
-        if is_lab or not without_power:  # a machine starts again by itself
+        if is_lab or not without_power:  # a real machine boots again by itself, so there is nothing to undo
             leftover = {"what": "start" if without_power else "end", "node": node}
             self.guard.expect(node, leftover)
             self.leftovers.append(leftover)

@@ -1,4 +1,4 @@
-"""The clients of caches."""
+"""The test clients that use caches during a drill."""
 
 from collections.abc import Iterator
 
@@ -13,7 +13,7 @@ from cluster_cli.topology.caches import CLUSTER_ACCOUNT, cache_account
 
 
 def cache_clients(workspace: Workspace) -> Iterator[ClientSettings]:
-    """Yield a client for each cache with replicas. Its keys expire, so nothing is left of a killed drill."""
+    """Yield a test client for each cache with replicas. Its keys expire, so a killed drill leaves none behind."""
     topology, known = workspace.topology, address_texts(workspace.topology, "cluster")
     store = Secrets.open(workspace.paths.secrets, topology.name)
     for name, cache in redis_caches(topology).items():

@@ -15,10 +15,12 @@ from cluster_cli.topology.problems import did_you_mean
 
 @dataclass(frozen=True)
 class Drill:
-    """A fault of a service.
+    """One fault of one service.
 
-    impossible: why it cannot be caused here; empty if it can. needs_force: why it only runs with --force: clients
-    would notice it until it ends, or it harms data; empty if it can always run.
+    Attributes:
+        impossible: The reason why the fault cannot be caused in this cluster, or "" if it can.
+        needs_force: The reason why the drill runs only with --force, or "" if it can always run. Such a fault
+            either interrupts clients for as long as it lasts, or harms data.
     """
 
     target: DrillTarget
@@ -28,12 +30,12 @@ class Drill:
 
     @property
     def name(self) -> str:
-        """Return its name, such as database/main/node-killed."""
+        """Return the name of the drill, for example "database/main/node-killed"."""
         return f"{self.target.name}/{self.fault.name}"
 
     @property
     def usual(self) -> bool:
-        """Return whether it runs without --force."""
+        """Return whether the drill is possible and runs without --force."""
         return not (self.impossible or self.needs_force)
 
 
@@ -52,7 +54,10 @@ def _drills(topology: Topology) -> Iterator[Drill]:
 
 
 def needs_force(target: DrillTarget, fault: Fault, targets: Sequence[DrillTarget]) -> str:
-    """Return why a fault harms, or a service on these nodes would not survive it; empty if neither is true."""
+    """Return why a drill needs --force, or "" if it does not.
+
+    It does if the fault is harmful in itself, or if a service on the affected nodes would not survive it.
+    """
     if reason := fault.needs_force or too_many(target, fault.nodes):
         return reason
     for other in () if fault.only_this_service else targets:
@@ -86,13 +91,16 @@ def named(known: Sequence[Drill], name: str) -> list[Drill]:
 
 
 def drawn(known: Sequence[Drill], number: int, seed: int) -> list[Drill]:
-    """Return random drills that can be survived. The same seed gives the same drills."""
+    """Return `number` random drills of those that run without --force. The same seed gives the same drills."""
     possible = [drill for drill in known if drill.usual]
     return random.Random(seed).choices(possible, k=number) if possible else []
 
 
 def chosen(known: Sequence[Drill], names: Sequence[str], number: int | None, seed: int) -> list[Drill]:
-    """Return the drills that a command asks for: these, random ones, or all that can be survived."""
+    """Return the drills that a command asks for.
+
+    These are the drills in `names`, or else `number` random ones, or else all that run without --force.
+    """
     if names:
         return [drill for name in names for drill in named(known, name)]
     return drawn(known, number, seed) if number else [drill for drill in known if drill.usual]

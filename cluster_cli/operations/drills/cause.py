@@ -19,10 +19,12 @@ from cluster_cli.runs.run import Run
 
 @dataclass(frozen=True)
 class Settings:
-    """Settings of a series of drills.
+    """The settings of a series of drills.
 
-    seconds: duration of a fault. chance: chooses among equal nodes. clients_on: node that runs the clients; None
-    for this machine.
+    Attributes:
+        seconds: The duration of each fault.
+        chance: The random generator that picks a node when no node is the active one.
+        clients_on: The node that runs the test clients, or None for this machine.
     """
 
     seconds: float
@@ -31,7 +33,7 @@ class Settings:
 
 
 def cause(run: Run, drill: Drill, guard: Guard, settings: Settings) -> tuple[list[str], float, float]:
-    """Cause the fault, and end it. Return the nodes, and the Unix times of its begin and end."""
+    """Cause the fault, and end it. Return the affected nodes, and the Unix times at which it began and ended."""
     with Breakage(run, guard) as breakage:
         method = one_by_one if drill.fault.nodes else all_at_once
         begins = method(run, drill, breakage, settings)
@@ -42,7 +44,7 @@ def cause(run: Run, drill: Drill, guard: Guard, settings: Settings) -> tuple[lis
 
 
 def all_at_once(run: Run, drill: Drill, breakage: Breakage, settings: Settings) -> dict[str, float]:
-    """Cause the fault on all nodes of the service, and return the Unix time of its begin on each."""
+    """Cause the fault on all nodes of the service, and return the Unix time at which it began on each."""
     for node in drill.target.nodes:
         refuse_clients(node, settings)
     run.emit(Step(drill.name, drill.fault.what, keep=True))
@@ -51,7 +53,7 @@ def all_at_once(run: Run, drill: Drill, breakage: Breakage, settings: Settings) 
 
 
 def one_by_one(run: Run, drill: Drill, breakage: Breakage, settings: Settings) -> dict[str, float]:
-    """Cause the fault on the active node, then on the one that took over. Return the Unix time of each begin."""
+    """Cause the fault on the active node, then on the one that took over. Return its Unix start time by node."""
     begins: dict[str, float] = {}
     for number in range(drill.fault.nodes):
         if begins:
@@ -64,7 +66,7 @@ def one_by_one(run: Run, drill: Drill, breakage: Breakage, settings: Settings) -
 
 
 def begin(run: Run, drill: Drill, breakage: Breakage, settings: Settings, host: Host) -> float:
-    """Cause the fault on a node, and return the Unix time of its begin."""
+    """Cause the fault on a node, and return the Unix time at which it began."""
     victim = Victim(drill.target, host, run.workspace)
     return breakage.add(victim, drill.fault.request(victim), settings.seconds)
 
@@ -75,9 +77,9 @@ def wait_until(moment: float) -> None:
 
 
 def next_node(run: Run, drill: Drill, broken: Sequence[str], settings: Settings) -> str:
-    """Return the node that works for clients now; a random one if all do.
+    """Return the service's active node, or a random one if there is no single active node.
 
-    Raises ImpossibleError if the clients run on it.
+    Nodes in `broken` are skipped. Raises ImpossibleError if the test clients run on the chosen node.
     """
     others = [node for node in drill.target.nodes if node not in broken]
     found = drill.target.active(gather(run.workspace.topology, run.workspace.inventory))

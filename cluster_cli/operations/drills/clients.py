@@ -1,4 +1,4 @@
-"""The process that runs all clients, and the results of their requests."""
+"""The process that runs all test clients of a drill, and the results of their requests."""
 
 import json
 import subprocess
@@ -18,7 +18,7 @@ from cluster_cli.nodes import ssh
 from cluster_cli.operations.drills.clock import Clock
 from cluster_node.drill.verdict import LOST, OK
 
-FIRST_SECONDS = 10.0  # in which each client must succeed once; otherwise it is not used
+FIRST_SECONDS = 10.0  # a client that does not succeed once within this time is not measured
 END_SECONDS = 30
 ClientSettings = dict[str, Any]
 HERE = [sys.executable, "-m", "cluster_node.drill.clients"]
@@ -32,15 +32,23 @@ with tempfile.TemporaryDirectory(prefix="cluster-drill-") as folder:
 
 
 def on_node(host: Host) -> list[str]:
-    """Return the command that runs a program on a node. It needs no rights, and leaves no files.
+    """Return the command that runs a program on a node. It needs no privileges, and leaves no files behind.
 
-    The program is the first line of its standard input: the result of `files_of` as JSON.
+    The command reads the program from the first line of standard input: the result of `files_of`, as JSON.
     """
     return [*ssh.argv(host, *OWN_CONNECTION), f"exec python3 -I -c {ssh.quoted(LOAD)}"]
 
 
 class Result(NamedTuple):
-    """The result of a request. at: Unix time of the result; kind: ok, refused or unknown; number: of the write."""
+    """The result of one request of a test client.
+
+    Attributes:
+        client: The name of the client.
+        at: The Unix time of the result.
+        kind: "ok", "refused" or "unknown". "lost" reports an acknowledged write that was missing later.
+        number: The sequence number of the write.
+        reason: The error message of a failed request.
+    """
 
     client: str
     at: float
@@ -51,10 +59,14 @@ class Result(NamedTuple):
 
 @dataclass
 class Clients:
-    """All clients, in a process of their own.
+    """The test clients, which run in a separate process.
 
-    host: runs them; None for this machine. results: as they came. failure: why the process failed; empty if it did
-    not. Then the results are incomplete, and lost writes are unknown.
+    Attributes:
+        request: The settings of the clients, grouped by their kind.
+        host: The node that runs the clients, or None for this machine.
+        results: The results in the order of their arrival.
+        failure: The reason why the process failed, or "" if it did not. After a failure, the results are
+            incomplete, and it is unknown whether writes were lost.
     """
 
     request: Mapping[str, list[ClientSettings]]
@@ -70,7 +82,7 @@ class Clients:
             stdout=subprocess.PIPE,
             stderr=self.errors,
             text=True,
-            start_new_session=True,  # Ctrl-C ends the drill, which ends them
+            start_new_session=True,  # Ctrl-C reaches only the drill, which then stops the clients
         )
         assert self.process.stdin
         files = [json.dumps(files_of("drill.clients"))] if self.host else []
@@ -86,7 +98,7 @@ class Clients:
         self.stop()
 
     def include(self, other: "Clients") -> None:
-        """Add the results of clients that ran at another place."""
+        """Add the results of clients that ran in another process."""
         self.request, self.failure = {**self.request, **other.request}, self.failure or other.failure
         self.results += other.results
 
@@ -132,7 +144,7 @@ class Clients:
         return {result.number for result in self.results[:] if result.client == client and result.kind == OK}
 
     def kept(self, client: str) -> set[int]:
-        """Return the numbers of the successful writes that the client has found again at its end."""
+        """Return the numbers of the acknowledged writes that the client could still read when it finished."""
         lost = {result.number for result in self.results if result.client == client and result.kind == LOST}
         return self.acknowledged(client) - lost
 

@@ -5,12 +5,16 @@ import time
 
 
 class Clock:
-    """The clock of a node, from the times in its messages: the fastest message shows the difference best."""
+    """Estimates the offset of a node's clock from the timestamps in its messages.
+
+    The smallest difference between arrival time and timestamp is used, because it includes the least network
+    delay.
+    """
 
     def __init__(self) -> None:
         self.difference = math.inf
 
     def here(self, moment: float) -> float:
-        """Return the time of this machine for the time in a message that has just come."""
+        """Convert the timestamp of a message that has just arrived to the time of this machine."""
         self.difference = min(self.difference, time.time() - moment)
         return moment + self.difference

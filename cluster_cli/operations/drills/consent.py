@@ -15,14 +15,11 @@ from cluster_cli.topology.fields import SECOND
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.slo import WEEK, DrillWindow
 
-SHOWN = 3  # problems or drills in a message
+SHOWN = 3  # the most problems or drills that a message lists
 
 
 def refuse(chosen: Sequence[Drill], *, force: bool) -> None:
-    """Raise ClusterError (exit 2) for a drill that is impossible here, or that needs --force.
-
-    force: whether it was given.
-    """
+    """Raise ClusterError (exit 2) for a drill that is impossible here, or that needs --force if `force` is false."""
     if not chosen:
         raise ClusterError(
             "this cluster can survive none of the drills",
@@ -45,15 +42,15 @@ def refuse_without_driver(topology: Topology, node: str) -> None:
     """Raise ClusterError (exit 2) for a node that cannot run the clients of databases."""
     able = [each for database in topology.databases.values() for each in database.nodes]
     if able and node not in able:
-        why = "only nodes with a database have the driver"
+        why = "only database nodes have the Python database driver"
         hint = f"use another node: --clients-on {able[0]}"
         raise ClusterError(f"{node} cannot run clients of databases", why=why, hint=hint, code=Exit.USAGE)
 
 
 def refuse_broken(workspace: Workspace, what: str = "a drill") -> None:
-    """Raise ClusterError if the cluster has a problem: a second failure could be too much for it.
+    """Raise ClusterError if the cluster already has a problem, because it might not survive a second failure.
 
-    what: would interrupt it.
+    `what` names the planned action in the message, for example "a drill".
     """
     if is_down(workspace):
         hint = f"start it: cluster up {short_path(workspace)}"
@@ -69,7 +66,7 @@ def refuse_broken(workspace: Workspace, what: str = "a drill") -> None:
 
 
 def confirm(workspace: Workspace, chosen: Sequence[Drill], *, force: bool, yes: bool) -> None:
-    """Ask whether the machines may have these faults."""
+    """Ask the user to confirm that these faults may be caused on the machines."""
     names = [drill.name for drill in chosen]
     more = f" and {count(len(names) - SHOWN, 'more drill')}" if len(names) > SHOWN else ""
     machines = f"the machines of {workspace.topology.name}"
@@ -77,9 +74,10 @@ def confirm(workspace: Workspace, chosen: Sequence[Drill], *, force: bool, yes: 
 
 
 def ask(workspace: Workspace, consequence: str, *, force: bool, yes: bool) -> None:
-    """Ask for the cluster's name, except in a lab or in the maintenance window. Raises ClusterError without it.
+    """Let the user confirm by typing the cluster's name. Raises ClusterError without the confirmation.
 
-    force: ask in the maintenance window, too, because clients may notice the consequence until it ends.
+    No confirmation is needed in a lab, or during the maintenance window. With `force`, it is needed during the
+    window too, because a forced action may interrupt clients for as long as it lasts.
     """
     topology = workspace.topology
     now = datetime.now(ZoneInfo(topology.system.timezone))

@@ -1,4 +1,4 @@
-"""Which clients use a service. Without them, nobody knows whether it has survived."""
+"""Find the test clients that use a service. Only their results show whether the service survived a fault."""
 
 from collections.abc import Collection, Iterable, Iterator
 
@@ -9,7 +9,10 @@ from cluster_cli.topology.model import Topology
 def is_measured(
     topology: Topology, target: DrillTarget, clients: Iterable[str], unmeasured: Collection[str]
 ) -> bool:
-    """Return whether a client used the service. This is also true if it has none, as coordination services."""
+    """Return whether at least one test client of the service was measured.
+
+    The result is also true for a service that has no test clients, for example a coordination service.
+    """
     own = set(clients_of(topology, target, clients))
     return not own or bool(own - set(unmeasured))
 

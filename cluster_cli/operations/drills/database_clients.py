@@ -1,4 +1,4 @@
-"""The clients of databases: their schema and account, and the rows that they have written."""
+"""The test clients of databases: their schema and database user, and the rows that they have written."""
 
 from collections.abc import Collection, Iterator, Sequence
 from contextlib import contextmanager
@@ -18,7 +18,7 @@ from cluster_cli.topology.databases import DATABASE_PORT
 from cluster_node.drill.rows import TABLE
 
 CATCH_UP_SECONDS = 60.0  # for replicas to receive all rows
-PREFIX = "database "  # of the name of a client
+PREFIX = "database "  # the start of a client's name
 CREATE = (
     f"{REMOVE} CREATE DATABASE {SCHEMA}; CREATE USER '{ACCOUNT}'@'%' IDENTIFIED BY '{{password}}'; "
     f"GRANT ALL ON {SCHEMA}.* TO '{ACCOUNT}'@'%'; CREATE TABLE {SCHEMA}.{TABLE} (id BIGINT PRIMARY KEY, "
@@ -30,9 +30,9 @@ CREATE = (
 def database_clients(
     workspace: Workspace, guard: Guard, names: Collection[str] | None = None
 ) -> Iterator[list[ClientSettings]]:
-    """Create a schema and an account in each database, and return its clients. Both are removed at the end.
+    """Create a test schema and a user in each database, and yield the settings of a client for each database.
 
-    names: of the databases; None for all.
+    The schemas and users are removed at the end. `names` selects the databases; None selects all.
     """
     trusted, found = root_certificate(workspace), []
     databases = {
@@ -64,9 +64,9 @@ def database_clients(
 
 
 def rows_on_nodes(workspace: Workspace, client: str, clients: Clients) -> Sequence[set[int]]:
-    """Return the numbers of the rows on each node of a database, after replicas had time to receive all.
+    """Return the ids of the test rows on each node of a database, after replicas had time to catch up.
 
-    Nodes that do not answer are left out. They are problems of the cluster.
+    Nodes that do not answer are left out, because the health check already reports them.
     """
     name = client.removeprefix(PREFIX)
     database = workspace.topology.databases[name]
@@ -82,7 +82,7 @@ def rows_on_nodes(workspace: Workspace, client: str, clients: Clients) -> Sequen
 
 
 def rows_on_node(live: Live, node: str) -> set[int] | None:
-    """Return the numbers of the rows on a node; None if its server refuses questions, as while it joins."""
+    """Return the ids of the test rows on a node, or None if queries fail, for example while the node joins."""
     try:
         return {int(row[0]) for row in live.ask(node, f"SELECT id FROM {SCHEMA}.{TABLE}", seconds=30)}
     except ClusterError:

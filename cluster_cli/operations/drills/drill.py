@@ -1,4 +1,4 @@
-"""Run one drill: clients, fault, end of the fault, repair, and the verdict."""
+"""Run one drill: start the test clients, cause and end the fault, wait for recovery, and evaluate the result."""
 
 import time
 from collections.abc import Mapping
@@ -21,8 +21,9 @@ from cluster_cli.operations.drills.web_clients import web_clients
 from cluster_cli.operations.status.gather import gather
 from cluster_cli.runs.run import Run
 
-BEFORE_SECONDS = 1.0  # of normal work before the fault
-# For the cluster to be healthy again without help. A machine that lost power needs minutes to boot.
+BEFORE_SECONDS = 1.0  # how long the clients run before the fault
+# How long the cluster may take to become healthy again by itself. A real machine that lost power needs minutes to
+# boot.
 LAB_SECONDS, MACHINE_SECONDS = 300.0, 600.0
 STABLE_SECONDS = 4.0
 
@@ -36,9 +37,9 @@ def perform(run: Run, drill: Drill, guard: Guard, settings: Settings) -> Drilled
 
 
 def not_caused(run: Run, drill: Drill, guard: Guard, error: FaultError) -> Drilled:
-    """Return the result of a fault that could not be caused.
+    """Return the result of a drill whose fault could not be caused.
 
-    Another node may have had it, so this also waits until the cluster is healthy.
+    The fault may already have been caused on another node, so this also waits until the cluster is healthy.
     """
     began, is_impossible = time.time(), isinstance(error, ImpossibleError)
     healthy, problems = repaired(run, drill.name)
@@ -89,9 +90,12 @@ def idle_clients(clients: Clients) -> Mapping[str, str]:
 
 
 def repaired(run: Run, name: str) -> tuple[float, list[str]]:
-    """Wait until the cluster is healthy, and show its problems. Return the Unix time, and problems that remain.
+    """Wait until the cluster is healthy, and show its problems meanwhile.
 
-    It must stay healthy for a while, because a node that was frozen does not know yet that the others went on.
+    The cluster must stay healthy for a few seconds, because a node that was frozen reports its old state at first.
+
+    Returns:
+        The Unix time at which the cluster became healthy or the wait ended, and the problems that remain.
     """
     seconds, since = LAB_SECONDS if run.workspace.topology.is_lab else MACHINE_SECONDS, 0.0
     problems: list[str] = []

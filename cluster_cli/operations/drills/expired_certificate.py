@@ -1,4 +1,4 @@
-"""A certificate that has expired, with its key, in the form in which nodes have them."""
+"""Create an expired certificate and its key, in the files that a node expects."""
 
 from collections.abc import Mapping
 from datetime import timedelta

@@ -11,15 +11,16 @@ from cluster_cli.render.workspace import Workspace
 
 Request = Mapping[str, Any]
 KEEP_RUNNING = ("ssh", "cluster-firewall")  # the control machine must reach a frozen node
-NO_POWER = "power"  # in a lab, its engine causes this fault
+NO_POWER = "power"  # in a lab, the container engine causes this fault
 LOST_PERCENT, DELAY = 20, 100  # share of lost packets, and delay in milliseconds
-RESTART = ["systemctl", "restart", "--no-block"]  # a database waits for its group, longer than the fault lasts
+# --no-block, because a database server could wait for its group longer than the fault lasts
+RESTART = ["systemctl", "restart", "--no-block"]
 NONSENSE = "this line is no valid configuration {\n"
 
 
 @dataclass(frozen=True)
 class Victim:
-    """Where a fault happens."""
+    """The service and the node on which a fault is caused."""
 
     target: DrillTarget
     host: Host
@@ -36,11 +37,17 @@ class Victim:
 class Fault:
     """A kind of fault.
 
-    what: a sentence with {node} and {unit}. request: for the program on the node. applies: whether a target can
-    have it. not_in_lab: why a container cannot have it; empty if it can. needs_force: why it must not run by
-    accident: clients notice it until it ends, or it harms data; empty otherwise. nodes: how many nodes fail, one
-    after the other, and stay down together; 0 for all at once. only_this_service: whether other services of the
-    node continue. alerts: those of which one must notice it, if it lasts long enough.
+    Attributes:
+        name: The last part of the drill's name.
+        what: A description for the user, with the placeholders {node} and {unit}.
+        request: A function that returns the request for the program that causes the fault on the node.
+        applies: A function that returns whether a service can have this fault.
+        not_in_lab: The reason why a container cannot have this fault, or "" if it can.
+        needs_force: The reason why the fault needs --force, or "" if it does not. Such a fault either interrupts
+            clients for as long as it lasts, or harms data.
+        nodes: How many nodes fail, one after the other, and then stay down together. 0 means all nodes at once.
+        only_this_service: Whether the node's other services keep working.
+        alerts: The alerts of which at least one must be pending or firing if the fault lasts long enough.
     """
 
     name: str
@@ -60,12 +67,15 @@ def units(victim: Victim) -> list[str]:
 
 
 def on_unit(fault: str) -> Callable[[Victim], Request]:
-    """Return the request for a fault of the server alone."""
+    """Return a function that builds the request for a fault that affects only the service's systemd unit."""
     return lambda victim: {"fault": fault, "units": [victim.target.unit]}
 
 
 def one_way(hook: str) -> Callable[[Victim], Request]:
-    """Return the request for lost packets in one direction, between this node and the others."""
+    """Return a function that builds the request to drop packets between a node and the other nodes.
+
+    `hook` is the direction: "input" or "output".
+    """
     return lambda victim: {"fault": "cut", "hooks": [hook], "from": victim.others}
 
 

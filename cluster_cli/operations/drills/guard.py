@@ -1,7 +1,8 @@
-"""A process that undoes what a drill leaves behind if `cluster drill` is killed.
+"""The guard: a separate process that undoes the changes of a drill if `cluster drill` is killed.
 
-It reads lines of JSON from the drill: [key, leftover] before something is changed, and [key, null] after it was
-undone. When its input ends, it undoes what is left.
+The guard reads JSON lines from the drill. The drill sends [key, leftover] before it changes something, where the
+"leftover" describes what to undo. It sends [key, null] after it has undone the change itself. When the input ends,
+the guard undoes the remaining changes.
 """
 
 import json
@@ -23,9 +24,11 @@ SECONDS, PAUSE = 50, 2  # a node may still be booting
 
 
 class Guard:
-    """The connection of a drill to its guard.
+    """The connection of a drill to its guard process.
 
-    log: file for what the guard could not undo after the drill. failures: what could not be undone until now.
+    Attributes:
+        log: The file to which the guard writes what it could not undo after the drill.
+        failures: The changes that could not be undone so far, as error messages.
     """
 
     def __init__(self, workspace: Workspace, log: Path) -> None:
@@ -55,13 +58,13 @@ class Guard:
             self.log.unlink()
 
     def expect(self, key: str, leftover: Leftover) -> None:
-        """Store how to undo a change, before the change."""
+        """Tell the guard how to undo a change. Call this before making the change."""
         self._tell(key, leftover)
 
     def undo(self, key: str, leftover: Leftover) -> None:
-        """Undo a change. If that is not possible for a while, store why. The guard tries it again at the end."""
+        """Undo a change, with retries. If they all fail, record the error; the guard tries again at the end."""
         try:
-            insist(self.workspace, leftover, time.monotonic() + SECONDS)
+            undo_with_retries(self.workspace, leftover, time.monotonic() + SECONDS)
             self._tell(key, None)
         except ClusterError as error:
             self.failures.append(sentence(error))
@@ -85,7 +88,7 @@ def sentence(error: ClusterError) -> str:
 
 
 def remaining(lines: "list[str]") -> dict[str, Mapping[str, str]]:
-    """Return what was not undone. A line that was cut off belongs to a change that did not happen."""
+    """Return the changes that were not undone. An incomplete line is ignored: its change was not made yet."""
     leftovers: dict[str, Mapping[str, str]] = {}
     for line in lines:
         if line.endswith("\n"):
@@ -100,13 +103,13 @@ def main(topology: str) -> None:
     leftovers = remaining(list(sys.stdin))
     workspace, end = Workspace.open(topology), time.monotonic() + SECONDS
     with ThreadPoolExecutor(max(1, len(leftovers))) as pool:  # nodes that boot may wait for each other
-        results = [pool.submit(insist, workspace, leftover, end) for leftover in leftovers.values()]
+        results = [pool.submit(undo_with_retries, workspace, leftover, end) for leftover in leftovers.values()]
     for error in filter(None, (result.exception() for result in results)):
         print(sentence(error) if isinstance(error, ClusterError) else repr(error), file=sys.stderr)
 
 
-def insist(workspace: Workspace, leftover: Leftover, end: float) -> None:
-    """Undo a change. Repeat it until it works, or until the end, in monotonic seconds. Raises the last error."""
+def undo_with_retries(workspace: Workspace, leftover: Leftover, end: float) -> None:
+    """Undo a change, and retry until `time.monotonic()` passes `end`. Then raise the last error."""
     while True:
         try:
             undo(workspace, leftover)

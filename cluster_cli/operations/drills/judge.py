@@ -1,4 +1,4 @@
-"""The verdict on a drill: the objectives, the alerts, and the verification of the cluster."""
+"""Decide whether a drill passed, from the objectives, the alerts, and the verification of the cluster."""
 
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
@@ -19,8 +19,16 @@ from cluster_cli.runs.verify import verify
 class Observed:
     """What happened in a drill. Times are Unix times.
 
-    began, ended: of the fault. healthy: when the cluster was healthy again. problems: those that are left. rows:
-    the numbers of the writes that each node has, by client.
+    Attributes:
+        nodes: The nodes that had the fault.
+        began: When the fault began.
+        ended: When the fault ended.
+        healthy: When the cluster was healthy again.
+        problems: The problems that remained after the drill.
+        clients: The test clients with their results.
+        unmeasured: The clients that did not work even before the fault, each with its error.
+        rows: For each client, the numbers of its writes that each node has.
+        changes: The state changes of the nodes, as (time, node, description).
     """
 
     nodes: Sequence[str]
@@ -61,7 +69,7 @@ def judged(run: Run, drill: Drill, seen: Observed) -> Drilled:
 
 
 def known_alerts(run: Run, drill: Drill, began: float, ended: float) -> Noticed:
-    """Return the alerts. If no monitoring node answers, that is a reason to fail, and not the end of the drill."""
+    """Return the alerts of the drill. If no monitoring node answers, the drill fails, but no error is raised."""
     try:
         return noticed(run.workspace, drill.fault, began, ended)
     except ClusterError as error:
@@ -69,7 +77,7 @@ def known_alerts(run: Run, drill: Drill, began: float, ended: float) -> Noticed:
 
 
 def failed_checks(run: Run) -> Iterator[str]:
-    """Verify the cluster, and yield each check that failed, or why there is none."""
+    """Verify the cluster, and yield each failed check. If the verification cannot run, yield that error."""
     try:
         results = verify(run.workspace, run.emit, redact=run.redact).results
     except ClusterError as error:

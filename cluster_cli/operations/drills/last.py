@@ -17,8 +17,10 @@ Row = dict[str, str]
 def last_drills(state: Path, runs: Iterable[Mapping[str, Any]]) -> list[Row]:
     """Return the last drills with their verdicts, the newest first.
 
-    state: the state directory, with the runs of this machine. runs: from the monitoring nodes, which also know
-    those of other machines, but only the verdict of a whole run.
+    Args:
+        state: The cluster's state directory, which has the runs of this machine.
+        runs: The runs that the monitoring nodes know. They include runs of other control machines, but have only
+            one verdict for a whole run.
     """
     own = [run for run in rundir.newest_first(state) if run.verb == "drill"]
     names = {run.name for run in own}
@@ -38,5 +40,5 @@ def results(path: Path) -> Iterator[Row]:
 
 
 def foreign(run: Mapping[str, Any]) -> Row:
-    """Return a run of another machine."""
+    """Return the row for a drill run that another control machine started."""
     return {"drill": run["about"], "verdict": VERDICTS.get(run["result"], run["result"]), "began": run["started"]}

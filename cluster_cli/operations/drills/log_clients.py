@@ -1,4 +1,4 @@
-"""The client of log receivers, which runs on a node because only nodes send their logs."""
+"""The test client of log receivers. It runs on a node, because only nodes send their logs."""
 
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
@@ -13,12 +13,12 @@ from cluster_cli.render.workspace import Workspace
 from cluster_cli.services.logs.service import STORE
 
 ARRIVE_SECONDS = 120.0  # for a sender to notice that a receiver is back, and to send what it has kept
-PREFIX = "records of "  # of the name of a client
+PREFIX = "records of "  # the start of a client's name
 
 
 @contextmanager
 def log_clients(workspace: Workspace, target: DrillTarget) -> Iterator[Clients]:
-    """Write records on a node without a fault while receivers have one. Other drills get no such client."""
+    """During a drill of log receivers, write log records on an unaffected node. In other drills, do nothing."""
     senders = [host for host in workspace.inventory.hosts if host.name not in target.nodes]
     if not target.name.startswith("logs/") or not senders:
         yield Clients({})

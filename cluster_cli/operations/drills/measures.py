@@ -15,11 +15,13 @@ NOTICED_SECONDS = 0.3  # shorter pauses between answers are usual on a busy mach
 
 @dataclass(frozen=True)
 class Measured:
-    """What one client noticed.
+    """What one test client noticed.
 
-    outage: longest time without a successful request, in seconds. outages: all such times, as (begin, end) in
-    seconds after the fault. lost: acknowledged writes that are missing afterwards; None if it writes nothing.
-    error: the most frequent reason of failures.
+    Attributes:
+        outage: The longest time without a successful request, in seconds.
+        outages: All such periods, as (start, end) in seconds after the fault began.
+        lost: The number of acknowledged writes that are missing afterwards, or None if the client does not write.
+        error: The most frequent error message.
     """
 
     name: str
@@ -39,7 +41,7 @@ class Measured:
 def measured(
     name: str, results: Iterable[Result], began: float, ended: float, rows: Sequence[Collection[int]] = ()
 ) -> Measured:
-    """Return what a client noticed between two moments. rows: the numbers of the writes that each node has."""
+    """Return what a client noticed between two Unix times. `rows` has the numbers of its writes on each node."""
     own = sorted(
         (result for result in results if result.client == name and result.kind != LOST),
         key=lambda result: result.at,
@@ -63,7 +65,10 @@ def measured(
 
 
 def without_success(moments: Sequence[float], ended: float) -> Iterator[tuple[float, float]]:
-    """Yield the times between two successes that clients notice. All times are in seconds after the fault."""
+    """Yield the gaps between successful requests that are long enough to count as outages.
+
+    `moments` has the times of the successes. All times are in seconds after the fault began.
+    """
     for before, after in pairwise([0.0, *moments, ended]):
         if after - before > NOTICED_SECONDS:
             yield round(before, 2), round(after, 2)
@@ -87,10 +92,17 @@ def violations(slo: Slo, clients: Iterable[Measured]) -> Iterator[str]:
 def moments(
     changes: Sequence[tuple[float, str, str]], node: str, began: float, ended: float, clients: Sequence[Measured]
 ) -> Mapping[str, float | None]:
-    """Return when the fault was detected, taken over, and no longer noticed, in seconds after its begin.
+    """Return the key moments of a drill, in seconds after the fault began. A moment that never came is None.
 
-    changes: of all nodes, as (time, node, sentence). node: the one with the fault. began, ended: of the fault.
-    served_again: when the last client that noticed the fault had an answer again.
+    Args:
+        changes: The state changes of all nodes, as (Unix time, node, description).
+        node: The node that had the fault.
+        began: The Unix time at which the fault began.
+        ended: The Unix time at which the fault ended.
+
+    Returns:
+        `detected`, when another node first changed its state; `taken_over`, when another node took over; and
+            `served_again`, when the last affected client got an answer again.
     """
     others = [(at - began, text) for at, name, text in changes if name != node and began < at < ended]
     taken = next((at for at, text in others if text.startswith("takes")), None)
