@@ -1,4 +1,4 @@
-"""Start a fault on a node, where a systemd unit ends it."""
+"""Start a fault on a node. It runs as a systemd unit with a time limit, so it ends even if the drill is killed."""
 
 import json
 import time
@@ -22,8 +22,9 @@ class ImpossibleError(FaultError):
     """A fault that a node cannot have."""
 
 
-SPARE_SECONDS = 5  # after which systemd ends the unit if the program does not end
-# $SSH_CONNECTION names the address from which the control machine logs in. sudo removes it.
+SPARE_SECONDS = 5  # systemd stops the unit this long after the planned end, if the program still runs
+# A Python program for the node. It starts the fault as a systemd unit, and prints how many seconds ago the fault
+# began.
 START = (
     UNPACK
     + """
@@ -58,14 +59,18 @@ print(time.time() - float(open(folder + "/begun").read()))
 
 
 def cut_power(victim: Victim) -> float:
-    """Stop a node of a lab without a warning, and return the Unix time."""
+    """Kill the container of a lab node, as in a power failure, and return the Unix time of the kill."""
     began = time.time()
     lab_of(victim.workspace).kill(victim.host.name)
     return began
 
 
 def login_path(host: Host) -> dict[str, Any]:
-    """Return how this machine logs in: its address (control), and those of the SSH server (own, ssh_port)."""
+    """Return the endpoints of this machine's SSH connection to a node, as the node sees them.
+
+    The key `control` has the client's address. `own` and `ssh_port` have the address and the port of the server.
+    They come from $SSH_CONNECTION, which is read without sudo because sudo removes it.
+    """
     answer = ssh.run(host, "echo $SSH_CONNECTION", sudo=False)
     words = answer.out.split()
     if len(words) != 4:
@@ -75,7 +80,7 @@ def login_path(host: Host) -> dict[str, Any]:
 
 
 def start(victim: Victim, request: Mapping[str, Any], seconds: float) -> float:
-    """Start a fault that lasts so many seconds. Return the Unix time of its begin.
+    """Start a fault that lasts for `seconds`. Return the Unix time at which it began.
 
     Raises ImpossibleError if the node cannot have this fault, and FaultError if something else failed.
     """

@@ -14,7 +14,8 @@ WORDS = {
     "ended": "fault ended",
     "healthy": "healthy",
 }
-BEFORE, SHORTEST = 1.0, 5.0  # seconds that the picture shows before the fault, and at least after it
+# in seconds: the timeline starts BEFORE the fault began, and shows at least SHORTEST after that
+BEFORE, SHORTEST = 1.0, 5.0
 TONES = {PASSED: "ok", FAILED: "bad", IMPOSSIBLE: "warn", UNMEASURED: "warn"}
 ENDS = {
     FAILED: "failed",
@@ -57,7 +58,7 @@ def headline(verdicts: Sequence[str]) -> str:
 
 
 def scale(row: Row) -> float:
-    """Return the number of seconds that the picture of a drill shows after the fault."""
+    """Return the number of seconds that the timeline of a drill covers."""
     ends = [outage[1] for client in row["clients"] for outage in client["outages"]]
     return float(max([SHORTEST, *ends, *(at or 0 for at in row["moments"].values())])) + BEFORE
 

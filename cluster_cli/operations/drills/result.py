@@ -12,11 +12,22 @@ PASSED, FAILED, IMPOSSIBLE, UNMEASURED = "passed", "failed", "impossible", "unme
 
 @dataclass(frozen=True)
 class Drilled:
-    """The result of a drill. Times are in seconds after the begin of the fault.
+    """The result of a drill. Times are in seconds after the fault began.
 
-    unmeasured: clients that had no answer before the fault, with the reason. alerts: those that noticed it.
-    reasons: why it failed. impossible: why the fault could not be caused. measured: whether a client used the
-    service with the fault, or the service has no clients.
+    Attributes:
+        drill: The name of the drill.
+        what: The description of the fault.
+        began: The time at which the fault began, in ISO 8601.
+        nodes: The nodes that had the fault.
+        moments: The times of the key moments by name, for example "detected" and "healthy".
+        clients: What each test client noticed.
+        unmeasured: The clients that did not work even before the fault, each with its error.
+        changes: The state changes of the nodes, as (time, node, description).
+        alerts: The alerts that detected the fault.
+        reasons: The reasons why the drill failed.
+        impossible: The reason why the fault could not be caused, or "" if it could.
+        measured: Whether a test client of the affected service was measured. It is also true if the service has no
+            test clients.
     """
 
     drill: str
@@ -34,14 +45,14 @@ class Drilled:
 
     @property
     def verdict(self) -> str:
-        """Return whether the cluster has survived within the objectives."""
+        """Return "passed", "failed", "impossible" (no fault was caused) or "unmeasured" (no client worked)."""
         if self.reasons:
             return FAILED
         return IMPOSSIBLE if self.impossible else PASSED if self.measured else UNMEASURED
 
     @property
     def repaired(self) -> bool:
-        """Return whether the cluster is healthy after it."""
+        """Return whether the cluster was healthy again after the drill."""
         return self.moments.get("healthy") is not None
 
     def document(self) -> dict[str, Any]:

@@ -10,15 +10,18 @@ from cluster_cli.nodes import ssh
 from cluster_cli.render.workspace import Workspace
 from cluster_node.drill.fault import FOLDER, REQUEST
 
-Leftover = Mapping[str, str]  # what: a key of UNDO; and its arguments
+# a change to undo: "what" names a function in UNDO, and the other keys are its arguments
+Leftover = Mapping[str, str]
 SCHEMA = ACCOUNT = "cluster_drill"
 REMOVE = f"DROP USER IF EXISTS {ACCOUNT}; DROP DATABASE IF EXISTS {SCHEMA};"
-# Removes the rows if this machine fails. Only a node that takes writes does it: replicas would get other GTIDs.
+# A timer on the database nodes removes the drill's schema and user if the control machine fails. Only the node
+# that accepts writes runs the statements, because on a replica they would create errant GTIDs.
 TIMER, LATER_SECONDS = "cluster-drill-rows", 900  # longer than a drill
 LATER = """[ "$({client} -e 'SELECT @@global.read_only')" != 0 ] || {client} -e '{remove}'"""
 END_SECONDS = 60
 STOP = "systemctl stop cluster-drill"
-# The end of a fault has deleted these files, unless it failed. Without a request, the fault has not begun.
+# Ending a fault deletes its request file. If that file still exists, the ending failed and is repeated. Without
+# the file, there is no active fault, and only the directory is removed.
 END_AGAIN = f"if [ -e {REQUEST} ]; then exec python3 -IB {FOLDER}/program end; fi; rm -rf {FOLDER}"
 
 
@@ -30,7 +33,7 @@ def start(workspace: Workspace, leftover: Leftover) -> None:
 
 
 def end(workspace: Workspace, leftover: Leftover) -> None:
-    """End a fault on a node. It would also end by itself. If that has failed, try it again."""
+    """End a fault on a node now, without waiting for its time limit. If an earlier ending failed, repeat it."""
     host = workspace.host(leftover["node"])
     answer = ssh.run(host, STOP, timeout=END_SECONDS)
     if answer.rc == 0 or "not loaded" in answer.err:
@@ -41,14 +44,14 @@ def end(workspace: Workspace, leftover: Leftover) -> None:
 
 
 def remove_rows(workspace: Workspace, leftover: Leftover) -> None:
-    """Remove the schema and the account of a drill from a database."""
+    """Remove the test schema and the test user of a drill from a database."""
     live = Live(leftover["database"], workspace.topology.databases[leftover["database"]], workspace)
     live.ask(writer(live), REMOVE)
     live.on_all(live.nodes, lambda node: live.run(node, f"systemctl stop {TIMER}.timer"))
 
 
 def remove_rows_later(live: Live) -> None:
-    """Let the nodes of a database remove the schema and the account, unless `remove_rows` does it before."""
+    """Start a timer on the database's nodes that removes the test schema and user. `remove_rows` cancels it."""
     command = LATER.format(client=CLIENTS[live.database.engine], remove=REMOVE)
     unit = f"systemd-run --quiet --collect --unit={TIMER} --on-active={LATER_SECONDS} sh -c {ssh.quoted(command)}"
     live.on_all(live.nodes, lambda node: live.run(node, f"systemctl stop {TIMER}.timer; {unit}"))

@@ -1,4 +1,4 @@
-"""Samples of all nodes: the virtual IPs that it holds, the servers that it uses, and whether it accepts writes."""
+"""Sample each node during a drill: its virtual IPs, the backend servers it uses, and whether it accepts writes."""
 
 import json
 import subprocess
@@ -19,21 +19,21 @@ from cluster_cli.topology.databases import DOORBELL
 from cluster_node.base import haproxy
 from cluster_node.drill import state
 
-# Each node has a connection of its own: a shared one could wait for a node that is down.
+# Each node gets a new SSH connection, because a shared (multiplexed) one could hang while the node is down.
 OPTIONS = ("ControlMaster=no", "ControlPath=none", "ConnectTimeout=3", "ServerAliveInterval=1")
 PROGRAM = sessions.importing(haproxy, Path(state.__file__).read_text("utf-8") + "\n\nmain()\n")
 PAUSE, END_SECONDS = 0.5, 5
 
 
 class Sample(NamedTuple):
-    """What a node did at a moment (Unix time)."""
+    """The state of a node at a Unix time."""
 
     at: float
     state: Mapping[str, Any]
 
 
 class Watch:
-    """Collects samples of all nodes until the end of the block. It returns to a node that was down."""
+    """Collects samples of all nodes while the `with` block runs. It reconnects to a node that was down."""
 
     def __init__(self, workspace: Workspace) -> None:
         self.workspace, hosts = workspace, workspace.inventory.hosts

@@ -22,8 +22,8 @@ def root_certificate(workspace: Workspace) -> str:
 def web_clients(workspace: Workspace) -> Iterator[ClientSettings]:
     """Yield a test client for each frontend, and for each web server without a load balancer.
 
-    Databases and caches are tested by other clients, which log in. A database server blocks a load balancer that
-    only opens connections.
+    Frontends of databases and caches are skipped: they have their own test clients, which log in. A database
+    server would block a load balancer from which connections are opened without a login.
     """
     trusted = root_certificate(workspace)
     for endpoint in endpoints(workspace.topology, workspace.inventory):

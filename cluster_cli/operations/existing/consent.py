@@ -17,7 +17,12 @@ OPTION = "--replace-services"
 
 @dataclass(frozen=True)
 class Consent:
-    """What may be replaced: everything, or the services that a user has confirmed."""
+    """What may be replaced.
+
+    Attributes:
+        everything: Whether the user agreed to all replacements, with --replace-services.
+        shown: The replacements that were shown to the user and confirmed.
+    """
 
     everything: bool = False
     shown: Collection[Replaced] = field(default=())

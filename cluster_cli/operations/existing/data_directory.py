@@ -12,7 +12,7 @@ PROGRAM = Path(__file__).parent / "on_node" / "databases.py"
 
 @dataclass(frozen=True)
 class Data:
-    """The answer of a node; on_node/databases.py describes the fields."""
+    """What a node reports about its database's data directory. on_node/databases.py describes the fields."""
 
     directory: str = DIRECTORY
     mounted: bool = False
@@ -29,7 +29,7 @@ class Data:
 
     @property
     def foreign(self) -> bool:
-        """Whether it holds schemas that belong to no database of a cluster."""
+        """Whether the directory has schemas that do not belong to a database managed by `cluster`."""
         return bool(self.schemas) and not self.joined
 
     @property
@@ -39,9 +39,10 @@ class Data:
 
     @property
     def aside(self) -> str:
-        """The command that stops the server and keeps the data under another name.
+        """The shell command that stops the server and moves its data aside.
 
-        A mount point cannot be renamed. Its content goes to a directory that neither servers nor copies touch.
+        A mount point cannot be renamed. Its content is moved to a subdirectory instead, which the database server
+        and state transfers ignore.
         """
         stop = f"systemctl stop {self.engine} && "
         if not self.mounted:

@@ -15,7 +15,13 @@ SPARE_BYTES = 256 << 20  # free space that the server needs in addition to a cop
 
 @dataclass(frozen=True)
 class Begin:
-    """A database that starts with existing data. action: what happens to the server of that data."""
+    """A database that starts with data that already exists on one of its nodes.
+
+    Attributes:
+        node: The node that has the data.
+        text: A sentence for the user that says what happens to the data.
+        action: What happens to the node's database server, for example "restart mariadb", or "" for nothing.
+    """
 
     database: str
     node: str
@@ -26,11 +32,14 @@ class Begin:
 def check_databases(
     topology: Topology, answers: Mapping[str, Mapping[str, Any]], unread: Sequence[str] = ()
 ) -> list[Begin]:
-    """Return the databases that start with existing data. answers: those of on_node/databases.py, by node.
+    """Return the databases that start with existing data.
 
-    The answers can include nodes that were removed from the topology. unread: removed nodes that gave no answer.
+    Raises ClusterError if data would be lost or become unavailable.
 
-    Raises ClusterError if data would be lost or unavailable.
+    Args:
+        answers: The output of on_node/databases.py by node. It can include nodes that were removed from the
+            topology.
+        unread: The removed nodes that did not answer.
     """
     data = {node: Data(**answer) for node, answer in answers.items()}
     refuse_unused(topology, data)
@@ -131,7 +140,10 @@ def text(name: str, source: str, data: Data, mode: str) -> str:
 
 
 def refuse_several(where: str, members: Mapping[str, Data], foreign: Sequence[str]) -> None:
-    """Raise ClusterError if the nodes have different data. Nodes of one Galera group have the same."""
+    """Raise ClusterError if the nodes have different data.
+
+    Nodes of one Galera group count as having equal data.
+    """
     sets = {members[node].group or node for node in foreign}
     joined = [node for node, content in members.items() if content.joined]
     if len(sets) == 1 and not joined:
@@ -139,7 +151,7 @@ def refuse_several(where: str, members: Mapping[str, Data], foreign: Sequence[st
     why = [f"{node}: {members[node].described}" for node in foreign]
     why += [f"{node}: the data of the running database" for node in joined]
     raise ClusterError(
-        f"{phrase([*joined, *foreign])} have different databases, and the nodes of a database hold the same data",
+        f"{phrase([*joined, *foreign])} have different databases, but all nodes of a database must hold the same data",
         where=where,
         why="; ".join(why),
         hint="nothing was changed. Choose the node whose data the database should keep. If you need schemas of "
@@ -148,9 +160,9 @@ def refuse_several(where: str, members: Mapping[str, Data], foreign: Sequence[st
 
 
 def refuse_running_group(where: str, members: Mapping[str, Data], foreign: Sequence[str]) -> None:
-    """Raise ClusterError for nodes of a Galera group that others set up.
+    """Raise ClusterError if several nodes run in a Galera group that `cluster` did not set up.
 
-    The cluster's nodes use TLS and another name, so a restarted node could not join the others again.
+    `cluster` configures TLS and another group name, so a reconfigured node could not rejoin the remaining nodes.
     """
     running = [node for node in foreign if members[node].running and not members[node].configured]
     if len(running) > 1:
@@ -169,7 +181,7 @@ def refuse_unusable(where: str, node: str, data: Data, engine: str) -> None:
         return
     if data.foreign and data.engine != engine:
         raise ClusterError(
-            f"{node} has databases of {data.engine}, and the database is one of {engine}",
+            f"{node} has databases of {data.engine}, but the topology's database uses {engine}",
             where=where,
             why=data.described,
             hint=f"nothing was changed. Set `engine: {data.engine}`, or load a dump into a new database",
@@ -228,10 +240,10 @@ def refuse_full(where: str, members: Mapping[str, Data]) -> None:
 
 
 def shortened(names: Sequence[str]) -> str:
-    """Return the first names of a list."""
+    """Return the first five names, and the number of the remaining ones."""
     return ", ".join(names[:5]) + (f" and {len(names) - 5} more" if len(names) > 5 else "")
 
 
 def phrase(names: Sequence[str]) -> str:
-    """Return names as in a sentence."""
+    """Join names as in a sentence, for example "a, b and c"."""
     return " and ".join(filter(None, [", ".join(names[:-1]), names[-1]]))

@@ -37,15 +37,17 @@ def run(source, arguments):
         return [1, "", traceback.format_exc()]
     return [0, out.getvalue(), ""]
 json.dump({{name: run(*words) for name, words in json.loads({programs!r}).items()}}, sys.stdout)
-"""  # in one process, because starting Python takes longer than most of them
+"""  # runs all programs in one process, because starting Python takes longer than most of them
 
 
 @dataclass(frozen=True)
 class Inspection:
     """The result of an inspection.
 
-    replaced: services in use that the cluster would replace or shut off. begins: databases that start with
-    existing data. states: what changed on each node since the last run (node_state/program.py).
+    Attributes:
+        replaced: The services in use that the cluster would replace or shut off.
+        begins: The databases that start with existing data.
+        states: For each node, what changed there since the last run (see runs/node_state/program.py).
     """
 
     replaced: tuple[services.Replaced, ...] = ()
@@ -54,7 +56,7 @@ class Inspection:
 
 
 def inspect(run: Run, nodes: Sequence[str], stages: Collection[str]) -> Inspection:
-    """Inspect these nodes. stages: the names of the stages that will run.
+    """Inspect these nodes. `stages` has the names of the stages that will run.
 
     Raises ClusterError if data would be lost, or if a node does not answer.
     """
@@ -66,7 +68,7 @@ def inspect(run: Run, nodes: Sequence[str], stages: Collection[str]) -> Inspecti
     prechecks = {name: each for name, each in PRECHECKS.items() if name in stages}
     questions += prechecks
     with run.stage(STAGE, TITLE):
-        reading = read_program(workspace.render().groups())  # while the nodes answer
+        reading = read_program(workspace.render().groups())  # runs in the background while the nodes answer
         answers = ask(run, nodes, questions)
         reading.join()
         for node, text in releases.check_releases(workspace.topology, answers["releases"]):

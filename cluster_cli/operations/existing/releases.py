@@ -46,9 +46,9 @@ def readers(topology: Topology) -> set[str]:
 
 
 def check_releases(topology: Topology, answers: Mapping[str, Mapping[str, Any]]) -> list[tuple[str, str]]:
-    """Return (node, warning) for each release that is not tested. answers: those of on_node/releases.py.
+    """Return (node, warning) for each node whose operating system release is not tested.
 
-    Raises ClusterError for an unsupported release.
+    `answers` has the output of on_node/releases.py by node. Raises ClusterError for an unsupported release.
     """
     systems = {node: answer["system"] for node, answer in answers.items()}
     refuse_others(systems)
@@ -85,7 +85,7 @@ def refuse_old(nodes: Sequence[str]) -> None:
         raise ClusterError(
             "MariaDB is too old for replication and backups",
             where=", ".join(nodes),
-            why="replicas and restores read binary logs from a GTID on, which needs version 10.8 or later",
+            why="replicas and restores read binary logs starting at a GTID, which needs version 10.8 or later",
             hint="nothing was changed. Use Debian 12 or later, or name a repository with a newer MariaDB: "
             "system.repositories",
         )

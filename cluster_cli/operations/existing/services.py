@@ -15,7 +15,8 @@ from cluster_cli.topology.model import Topology
 UNUSED_PORTS = {("udp", port) for port in (68, 111, 123, 323, 546, 5353, 5355)} | {("tcp", 111), ("tcp", 5355)}
 DATABASES = ("mariadbd", "mysqld")
 DATABASE_ROLES = {"galera", "replication", "group_replication", "standby", "spare", "backup"}  # see databases.py
-NEED_PORTS = ("haproxy", "nginx", "apache2")  # another service on their port is stopped before they are configured
+# before these programs are configured, any other service on their ports is stopped
+NEED_PORTS = ("haproxy", "nginx", "apache2")
 TIME_SERVERS = ("chrony", "ntpsec", "ntp", "openntpd", "systemd-timesyncd")
 
 
@@ -23,8 +24,16 @@ TIME_SERVERS = ("chrony", "ntpsec", "ntp", "openntpd", "systemd-timesyncd")
 class Replaced:
     """A service that the cluster would replace or shut off.
 
-    stage: the stage that does it. consequence: one sentence. keep: how to keep it. asks: whether consent is
-    needed. stop_for_port: the unit to stop, and the configuration file that needs its port. protocol: of `ports`.
+    Attributes:
+        stage: The stage of `cluster up` that would do so.
+        consequence: A sentence for the user that says what would happen.
+        keep: Advice on how to keep the service.
+        ports: The affected ports.
+        files: The configuration files that would no longer be used.
+        asks: Whether the user's consent is needed.
+        stop_for_port: Only if another service needs the port. The systemd unit to stop, and the configuration file
+            of the service that needs the port.
+        protocol: The protocol of `ports`: "tcp" or "udp".
     """
 
     node: str
@@ -56,9 +65,11 @@ class Replaced:
 def replaced(
     topology: Topology, inventory: Inventory, answers: Mapping[str, Mapping[str, Any]], stages: Collection[str]
 ) -> Iterator[Replaced]:
-    """Yield what these stages would replace, without what was already accepted.
+    """Yield what these stages would replace, except what the user accepted in an earlier run.
 
-    answers: those of on_node/services.py, by node. stages: the names of the stages that will run.
+    Args:
+        answers: The output of on_node/services.py by node.
+        stages: The names of the stages that will run.
     """
     for node, answer in answers.items():
         host = inventory.host(node)
@@ -128,15 +139,13 @@ def serving(ports: Collection[int]) -> str:
 
 
 def how_to_declare(topology: Topology, node: str, unit: str) -> str:
-    """Return which field of the topology describes such a service."""
+    """Return advice on which topology field can take over what a service does now."""
     balancers = [name for name, each in topology.load_balancers.items() if node in each.nodes]
     sites = [name for name, each in topology.web.items() if node in each.nodes]
     if unit == "keepalived" and balancers:
         return f"add its addresses to `load_balancers.{balancers[0]}.virtual_ips`"
     if unit in ("nginx", "apache2") and sites:
-        return (
-            f"give its pages or its application as `site` or `upstream` of `web.{sites[0]}`, or of another entry"
-        )
+        return f"set its pages as `site`, or its application as `upstream`, in `web.{sites[0]}` or another entry"
     if balancers:
         return f"declare what it serves in `load_balancers.{balancers[0]}.frontends` and `backends`"
     return f"take {node} out of the section that configures {unit}"
@@ -213,7 +222,7 @@ def name_of(socket: Mapping[str, Any]) -> str:
 
 
 def other_firewalls(node: str, tables: Collection[str]) -> Iterator[Replaced]:
-    """Yield other rule sets, which stay active."""
+    """Yield a notice for each nftables table of another firewall, which stays active."""
     for table in tables:
         yield Replaced(
             node,

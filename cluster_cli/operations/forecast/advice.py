@@ -12,7 +12,11 @@ GB = 1e9
 
 
 def advice(series: Series, topology: Topology, needed: float | None) -> str:
-    """Return the advice in words. needed: the limit for the forecast period; None if it is already reached."""
+    """Return the advice as text.
+
+    `needed` is the capacity that would last for the whole forecast period, or None if the limit is already
+    reached.
+    """
     advise = {
         "disk": disk,
         "inodes": inodes,
@@ -70,5 +74,5 @@ def sessions(series: Series, topology: Topology, needed: float | None) -> Iterat
 
 
 def rounded(needed: float) -> int:
-    """Return the number, rounded up."""
+    """Round a number up to a multiple of ROUND."""
     return ROUND * ceil(needed / ROUND)

@@ -25,10 +25,9 @@ def forecast_document(
 ) -> dict[str, Any]:
     """Return the document of `cluster forecast` (docs/reference/forecast.md).
 
-    nodes: the selected nodes; empty for all.
-
-    Raises ClusterError if the library is missing, if monitoring is not configured or a node does not exist (exit
-    2), or if no monitoring node answers (exit 4).
+    `nodes` selects the nodes; if it is empty, all are included. Raises ClusterError if the statistics library is
+    not installed, if monitoring is not configured or a node does not exist (exit 2), or if no monitoring node
+    answers (exit 4).
     """
     library()
     for name in nodes:

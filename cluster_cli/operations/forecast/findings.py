@@ -1,4 +1,7 @@
-"""Compute from metrics which resource runs out when, and what to change."""
+"""Compute from metrics which resource runs out when, and what to change.
+
+Time is divided into "blocks" of equal length, and a series has one value for each block (see history.py).
+"""
 
 from collections.abc import Iterable, Mapping
 from datetime import datetime, timedelta
@@ -9,12 +12,13 @@ from cluster_cli.operations.forecast.history import BLOCK, BLOCKS_A_DAY, Series
 from cluster_cli.operations.forecast.trend import Trend, trend
 from cluster_cli.topology.model import Topology
 
-NEEDED = 7 * BLOCKS_A_DAY  # blocks of history: load often has a weekly cycle
+NEEDED = 7 * BLOCKS_A_DAY  # the required history in blocks: a week, because load often has a weekly cycle
 LEAST_KNOWN = 0.5  # required share of blocks with a value
 STEEPER = 3  # if three times the observed growth does not reach the limit, no model is fitted
-LIKELY, POSSIBLE = 0.5, 0.1  # chances
+LIKELY, POSSIBLE = 0.5, 0.1  # thresholds for the probability that a resource runs out
 Finding = dict[str, Any]
-# Worst first. unclear: possible, but the history is too irregular; short: too little history.
+# The states, worst first. "unclear" means that the resource may run out, but the history is too irregular to tell.
+# "short" means that there is too little history.
 FULL, RUNS_OUT, UNCLEAR, SHORT, STEADY = "full", "runs_out", "unclear", "short", "steady"
 STATES = (FULL, RUNS_OUT, UNCLEAR, SHORT, STEADY)
 ALARMING = (FULL, RUNS_OUT)
@@ -23,8 +27,11 @@ ALARMING = (FULL, RUNS_OUT)
 def findings(series: Iterable[Series], topology: Topology, at: datetime, within: timedelta) -> list[Finding]:
     """Return a finding for each series, worst first, then by time.
 
-    at: the end of the last block; within: the forecast period. Raises ClusterError if the library is not
-    installed.
+    Raises ClusterError if the statistics library is not installed.
+
+    Args:
+        at: The end of the last block.
+        within: The forecast period.
     """
     rows = [finding(each, topology, at, within) for each in series]
     return sorted(rows, key=lambda row: (STATES.index(row["state"]), soonest(row), row["node"], row["what"]))
@@ -62,7 +69,12 @@ def finding(series: Series, topology: Topology, at: datetime, within: timedelta)
 
 
 def state_and_trend(shares: list[float | None], ahead: int) -> tuple[str, Trend | None]:
-    """Return the state of a series of shares of a limit, and its trend if one was computed."""
+    """Return the state of a series, and its trend if one was computed.
+
+    Args:
+        shares: The usage in each block as a fraction of the limit, or None for a block without a value.
+        ahead: The forecast period in blocks.
+    """
     values = [share for share in shares if share is not None]
     if values and values[-1] >= 1:
         return FULL, None
@@ -83,9 +95,10 @@ def could_run_out(values: list[float], blocks: int, ahead: int) -> bool:
 
 
 def expected_times(forecast: Trend, at: datetime) -> Mapping[str, str | None]:
-    """Return when the resource runs out: expected time and 90 % interval; None means later than the period.
+    """Return when the resource runs out: the expected time, and the ends of the 90 % interval.
 
-    The limit is reached at some time in a block: the start of the block is the earliest, its end the latest time.
+    None means later than the forecast period. The model only names a block, so the earliest time is the start of
+    its block, the expected time the middle of its block, and the latest time the end of its block.
     """
     ends = {
         "earliest": (forecast.meets[0], 0.0),

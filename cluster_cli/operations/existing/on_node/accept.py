@@ -1,7 +1,9 @@
 """Record on this node which services may be replaced, so that the question is not repeated.
 
-The argument is a JSON document: keys, the ids of the services; makes_way, units to stop, each with the
-configuration file that needs its port.
+The argument is a JSON document with these keys:
+
+keys        The ids of the services that may be replaced.
+makes_way   Pairs of a systemd unit to stop and the configuration file of the service that needs its port.
 """
 
 import json

@@ -1,13 +1,25 @@
 """Print the content of the data directory of this node's database server, as JSON.
 
-directory: the data directory; mounted: whether it is a mount point; free: the bytes available for a copy. If there
-is data:
+These keys are always present:
 
-engine: mariadb or mysql; running: whether its server runs; problem: why root cannot log in; joined: whether the
-data belongs to a database of a cluster; group: the UUID of its Galera group; configured: whether the cluster has
-configured Galera here; bytes: total size. If the data has not joined:
+directory    The path of the data directory.
+mounted      Whether the directory is a mount point.
+free         The bytes that are available for a copy of a database.
 
-schemas: their bytes by name, without system schemas; local: tables that are not in InnoDB.
+These keys are present only if the directory has data:
+
+engine       "mariadb" or "mysql".
+running      Whether the database server runs.
+problem      The reason why root cannot log in, or "".
+joined       Whether the data already belongs to a database that `cluster` manages.
+group        The UUID of the data's Galera group.
+configured   Whether `cluster` has configured Galera on this node.
+bytes        The total size of the data.
+
+These keys are present only if there is data and `joined` is false:
+
+schemas      The size in bytes of each schema, without the system schemas.
+local        The tables that do not use InnoDB.
 """
 
 import json
@@ -24,7 +36,8 @@ SYSTEM = {"information_schema", "mysql", "performance_schema", "sys", "lost+foun
 EXAMPLE = "test"  # a schema that installers create; it counts once it has tables
 ASIDE = "cluster-aside", ".cluster-aside"
 NOT_SCHEMAS = re.compile(r"[#.]|cluster-aside$")
-ACCOUNTS = b"cluster-doorbell", b"cluster_replication"  # exist in every database of a cluster
+# these database users exist in every database that `cluster` manages
+ACCOUNTS = b"cluster-doorbell", b"cluster_replication"
 ACCOUNT_FILES = "mysql/global_priv.MAD", "mysql.ibd"  # where MariaDB and MySQL keep accounts
 NOT_INNODB = ".MYI", ".MAI", ".CSV", ".ARZ"
 UNFINISHED = "sst_in_progress", "wsrep_sst_in_progress", "cluster-copy.json"  # files of an incomplete copy
@@ -63,7 +76,7 @@ def is_running() -> bool:
 
 
 def has_accounts(directory: Path) -> bool:
-    """Return whether the files of a stopped server contain the accounts of a cluster."""
+    """Return whether the files of a stopped server contain the database users that `cluster` creates."""
     for path in (directory / name for name in ACCOUNT_FILES):
         if path.exists():
             with path.open("rb") as handle:
@@ -101,7 +114,7 @@ def schema_or_table(file_name: str) -> str:
 
 
 def content(directory: Path) -> "dict[str, object]":
-    """Return the schemas of data that has not joined, and its tables that are not in InnoDB."""
+    """Return the keys `schemas` and `local`: the size of each schema, and the tables that do not use InnoDB."""
     schemas: dict[str, int] = {}
     local = []
     for folder in sorted(directory.iterdir()):
@@ -121,7 +134,7 @@ def free(directory: Path) -> int:
     return stats.f_bavail * stats.f_frsize
 
 
-def look() -> "dict[str, object]":
+def report() -> "dict[str, object]":
     """Return the state of the data directory, as described above."""
     directory = data_directory()
     state: dict[str, object] = {"directory": str(directory), "free": free(directory)}
@@ -143,4 +156,4 @@ def look() -> "dict[str, object]":
 
 
 if __name__ == "__main__":
-    print(json.dumps(look()))
+    print(json.dumps(report()))

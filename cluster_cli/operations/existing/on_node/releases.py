@@ -11,7 +11,7 @@ from pathlib import Path
 
 
 def system() -> "dict[str, str]":
-    """Return the fields of /etc/os-release (its manual page)."""
+    """Return the fields of /etc/os-release (os-release(5))."""
     rows = (line.partition("=") for line in Path("/etc/os-release").read_text(encoding="utf-8").splitlines())
     return {name: value.strip("\"' ") for name, _, value in rows}
 

@@ -1,13 +1,15 @@
 """Print the services of this node that the cluster did not install, as JSON.
 
-sockets    ports that are open to other machines, with program and systemd unit
-configs    configuration files that a user wrote or changed, by service
-sites      enabled sites of web servers, by service
-units      which of the services in `configs` and `sites` run or start at boot
-firewalls  nftables tables that drop incoming connections
-passwords  accounts that can log in over SSH only with a password
-filtered   whether the cluster's firewall is active
-accepted   services that a user agreed to replace in an earlier run
+The output has these keys:
+
+sockets    The ports that are open to other machines, each with its program and systemd unit.
+configs    The configuration files that a user wrote or changed, by service.
+sites      The enabled sites of web servers, by service.
+units      The known services that run or start at boot, each with whether it runs now.
+firewalls  The nftables tables that drop incoming connections.
+passwords  The users who can log in over SSH only with a password.
+filtered   Whether the cluster's firewall is active.
+accepted   The services that a user agreed to replace in an earlier run.
 """
 
 import hashlib
@@ -62,7 +64,7 @@ def written() -> set[str]:
 
 
 class Packages:
-    """The configuration files of packages in their original state."""
+    """The checksums that dpkg and ucf recorded for the original configuration files of packages."""
 
     def __init__(self) -> None:
         self.digests = read("/var/lib/dpkg/status") + read("/var/lib/ucf/hashfile")
@@ -163,8 +165,8 @@ def password_logins() -> list[str]:
     ]
 
 
-def look() -> dict[str, object]:
-    """Return the document."""
+def report() -> dict[str, object]:
+    """Return the JSON document that this program prints."""
     ours, packages = written(), Packages()
     configs = {name: path for name, path in CONFIGS.items() if path not in ours and not packages.is_original(path)}
     enabled = {name: sites(name, packages) for name in SITES if CONFIGS[name] not in ours}
@@ -182,4 +184,4 @@ def look() -> dict[str, object]:
 
 
 if __name__ == "__main__":
-    print(json.dumps(look()))
+    print(json.dumps(report()))
