@@ -23,9 +23,10 @@ def refuse_idle(topology: Topology, nodes: Sequence[str]) -> None:
 
 
 def refuse_writers(workspace: Workspace, nodes: Sequence[str], *, removing: bool) -> None:
-    """Raise ClusterError if a node takes the writes of a database or cache.
+    """Raise ClusterError if one of the nodes is the primary of a database or cache.
 
-    removing: also if no other node is known to take writes, because the node may have the last copy of the data.
+    With `removing`, the error is also raised if no node accepts writes, because one of these nodes may then have
+    the last copy of the data.
     """
     members = cluster_of(workspace.topology).members()
     concerned = [group for group in members if group.state and set(nodes) & set(group.nodes)]
@@ -35,7 +36,7 @@ def refuse_writers(workspace: Workspace, nodes: Sequence[str], *, removing: bool
         if primary in nodes:
             raise ClusterError(
                 f"{primary} takes the writes of {group.name}",
-                why="they would be interrupted; nothing was changed",
+                why="the writes would be interrupted; nothing was changed",
                 hint=f"move them first: cluster switchover {group.name}",
             )
         if removing and not group.row(document).get("writable", primary):
@@ -54,9 +55,10 @@ def refuse_backup_nodes(workspace: Workspace, nodes: Sequence[str]) -> None:
 
 
 def silent_machines(workspace: Workspace, nodes: Sequence[str]) -> dict[str, str]:
-    """Return the machines that do not answer, with the errors of SSH.
+    """Return the SSH error of each machine that does not answer.
 
-    Raises ClusterError if other nodes reach the database server of such a machine, which could still take writes.
+    Raises ClusterError if other nodes can still reach the database server of such a machine, because that server
+    could still accept writes.
     """
     hosts = [workspace.host(node) for node in nodes]
     answers = ssh.on_all(hosts, lambda host: ssh.run(host, "true", timeout=10, options=("ConnectTimeout=3",)))
@@ -66,7 +68,7 @@ def silent_machines(workspace: Workspace, nodes: Sequence[str]) -> dict[str, str
 
 
 def removed_before(workspace: Workspace, nodes: Sequence[str]) -> bool:
-    """Return whether earlier commands removed these nodes from the topology. The last one may be incomplete."""
+    """Return whether earlier commands removed these nodes from the topology, even if they did not finish."""
     runs = rundir.newest_first(workspace.paths.state)
     removed = {name for run in runs for name in run.facts().get("args", {}).get("removed", ())}
     return bool(nodes) and set(nodes) <= removed | set(removed_nodes(workspace))

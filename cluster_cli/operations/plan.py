@@ -25,8 +25,10 @@ CREATE, REMOVE = "create node", "remove node"
 class Change:
     """A change that `up` would make on a node.
 
-    diff: a unified diff, or empty. action: the effect on a service or on the node itself, such as `restart
-    mariadb` or `create node`; empty for other changes.
+    Attributes:
+        diff: A unified diff, or "" if there is none.
+        action: The effect on a service or on the node itself, for example "restart mariadb" or "create node". It
+            is empty for other changes.
     """
 
     node: str
@@ -38,9 +40,12 @@ class Change:
 
 @dataclass(frozen=True)
 class Plan:
-    """All changes that `up` would make, and errors. replaced: services in use that it would replace.
+    """What `up` would do.
 
-    replaced: the services in use that it would replace.
+    Attributes:
+        changes: All changes that `up` would make.
+        outcome: The errors and the unreachable nodes of the run in check mode.
+        replaced: The services in use that `up` would replace.
     """
 
     changes: tuple[Change, ...]
@@ -51,7 +56,10 @@ class Plan:
 def plan(run: Run, *, only: Sequence[str] = (), nodes: Sequence[str] = (), full: bool = False) -> Plan:
     """Compare every node with the topology. Raises ClusterError if no node can be checked.
 
-    full: compare everything, even if nothing has changed since the last run.
+    Args:
+        only: The stages to check. If it is empty, all are checked.
+        nodes: The nodes to check. If it is empty, all are checked.
+        full: Whether to check every role, even those whose inputs have not changed since the last run.
     """
     refuse_bad_certificates(run.workspace)
     refuse_missing_secrets(run.workspace)

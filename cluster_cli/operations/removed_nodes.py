@@ -1,4 +1,4 @@
-"""Lab nodes that were removed from the topology. They run, and serve clients, until they are removed."""
+"""Delete lab nodes that are no longer in the topology. Until then, they keep running and serve clients."""
 
 import time
 from collections.abc import Mapping, Sequence
@@ -20,10 +20,10 @@ NO_BACKUPS = '{"databases": {}}'
 
 
 def removed_nodes(workspace: Workspace) -> list[str]:
-    """Return the existing nodes that are not in the topology; none if there is no lab or no engine.
+    """Return the lab's nodes that are not in the topology. Without a lab or a container engine, there are none.
 
-    Raises ClusterError if other nodes lost their address because of the removal, or for a lab with this name from
-    another topology file.
+    Raises ClusterError if the removal has changed the automatic addresses of other nodes, or if a lab with this
+    name was created from another topology file.
     """
     try:
         lab = lab_of(workspace)
@@ -61,15 +61,15 @@ def remove(run: Run, names: Sequence[str]) -> None:
 
 
 def backup_report(lab: Lab, node: str) -> Mapping[str, Any] | None:
-    """Return the last backups that a node made, which may be none; None if it does not answer."""
+    """Return a node's report of its last backups, which can be empty. Return None if the node does not answer."""
     done = lab.exec(node, ["sh", "-c", f"{QUESTION} 2>/dev/null || echo '{NO_BACKUPS}'"])
     return Outcome(done.returncode, done.stdout, done.stderr).json({}) or None
 
 
 def with_backups(document: Mapping[str, Any], reports: Mapping[str, Mapping[str, Any] | None]) -> dict[str, Any]:
-    """Return the status document with the backups of nodes that are not in the topology.
+    """Return the status document, extended by the backups of nodes that are not in the topology.
 
-    reports: the answers of these nodes. Those that do not answer may have backups of everything.
+    `reports` has the answers of these nodes. A node that does not answer is assumed to have backups of everything.
     """
     backups = {name: dict(runs) for name, runs in document["backups"].items()}
     for node, report in reports.items():
@@ -81,11 +81,11 @@ def with_backups(document: Mapping[str, Any], reports: Mapping[str, Mapping[str,
 
 
 def refuse_loss(names: Sequence[str], databases: Mapping[str, Mapping[str, Any]]) -> None:
-    """Raise ClusterError for a database that takes no writes on its nodes in the topology."""
+    """Raise ClusterError if a database accepts no writes on the nodes that remain in the topology."""
     for database, row in databases.items():
         if not row["writable"]:
             raise ClusterError(
                 f"{' and '.join(names)}: not removed",
-                why=f"database {database} takes no writes on its other nodes, so its data may only be there",
+                why=f"database {database} takes no writes on its other nodes, so its data may exist only on the nodes to remove",
                 hint="add the node to the topology again, and see: cluster status",
             )

@@ -10,14 +10,15 @@ from cluster_cli.runs.outcome import Outcome
 from cluster_cli.runs.run import Run, recorded
 from cluster_cli.runs.runner import converge
 
-STAGE = next(stage for stage in STAGES if stage.name == "ssh_trust")  # has the list of revoked keys
+# this stage installs the list of revoked keys
+STAGE = next(stage for stage in STAGES if stage.name == "ssh_trust")
 
 
 def revoke(workspace: Workspace, entries: Sequence[str], *, plain: bool = False) -> tuple[Run, Outcome]:
-    """Add entries to access.revoked and apply the list on every node. Unreachable nodes are in the outcome.
+    """Add entries to `access.revoked`, and apply the list on every node. The outcome lists unreachable nodes.
 
-    Raises ClusterError if the topology cannot be written, or if no node is reachable. The next `up` then applies
-    the entries in the topology.
+    Raises ClusterError if the topology cannot be written, or if no node is reachable. In the second case, the
+    entries stay in the topology, and the next `up` applies them.
     """
     arguments = {"revoked": list(entries)}
     with recorded(workspace, "access-revoke", [CONTACT, STAGE.name], arguments=arguments, plain=plain) as run:

@@ -1,4 +1,4 @@
-"""Who else uses the key of a cluster's secrets, if CLUSTER_VAULT_KEY_FILE names a file for several clusters."""
+"""Find other clusters that use the same vault key. This happens if they share a CLUSTER_VAULT_KEY_FILE."""
 
 from collections.abc import Iterator
 from pathlib import Path

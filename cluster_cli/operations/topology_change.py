@@ -18,7 +18,12 @@ from cluster_cli.topology.virtual_ips import NETWORK_NAMES
 
 @dataclass(frozen=True)
 class Refusal:
-    """The error if the result is not valid. what: the sentence; hint: the next step."""
+    """The texts of the error that is raised if the changed topology is not valid.
+
+    Attributes:
+        what: The sentence that says what cannot be done.
+        hint: The next step for the user.
+    """
 
     what: str
     hint: str
@@ -26,7 +31,10 @@ class Refusal:
 
 @dataclass(frozen=True)
 class Changed:
-    """A changed topology file that is not written yet. old, new: its text."""
+    """A changed topology file that is not written yet.
+
+    `old` and `new` are its texts before and after the change.
+    """
 
     path: Path
     old: str
@@ -48,9 +56,14 @@ class Changed:
 
 
 def change(workspace: Workspace, nodes: Sequence[str], edited: Callable[[str], str], refusal: Refusal) -> Changed:
-    """Return the changed file. edited: returns the new text.
+    """Return the changed topology file, without writing it.
 
     Raises ClusterError with all reasons if the result would not be valid, or if it would change other nodes.
+
+    Args:
+        nodes: The nodes that are meant to change.
+        edited: A function that takes the old text of the file and returns the new text.
+        refusal: The texts for the error.
     """
     path = Path(os.path.realpath(workspace.paths.topology))
     old = content(path)
@@ -75,7 +88,7 @@ def parsed(text: str, refusal: Refusal) -> Topology:
 
 
 def moved(before: Topology, after: Topology, nodes: Sequence[str]) -> dict[str, str]:
-    """Return the old addresses of nodes to which a lab would now assign other ones."""
+    """Return the current address of each other node whose automatic lab address would change."""
     new = cluster_addresses(after)
     return {
         name: str(address)

@@ -41,7 +41,10 @@ def lab_alone(only: Sequence[str]) -> bool:
 
 
 def planned(run_stages: Sequence[Stage], *, lab: bool, verifying: bool, copies: bool = False) -> list[str]:
-    """Return the names of all stages of a run, for the display. copies: whether nodes store the own files."""
+    """Return the names of all stages of a run, for the display.
+
+    `copies` says whether any node keeps a backup of the cluster's own files (topology, secrets and keys).
+    """
     return [
         *([LAB] if lab else []),
         CONTACT,
@@ -65,17 +68,21 @@ def up(
     full: bool = False,
     may_delete: bool = False,
 ) -> Outcome:
-    """Apply the topology and verify it. only: stages; nodes: nodes; both empty for all.
+    """Apply the topology and verify it.
 
-    reached: a function to run first, with the reachable nodes. consent: which services in use may be replaced.
-    to_remove: nodes that are no longer in the topology, removed after the others have taken over. full: apply
-    every role, even if nothing has changed since the last run. may_delete: whether stopped lab nodes that can only
-    be re-created may lose their data.
+    The lab's nodes are always created. If `only` is just "lab", nothing else is done. Raises ClusterError if
+    nothing could be done. Other failures, such as a failed task or an unreachable node, are in the outcome.
 
-    The lab's nodes are always created; with only "lab", nothing else is done.
-
-    Raises ClusterError if nothing could be done. Other failures, such as a failed task or an unreachable node, are
-    in the outcome.
+    Args:
+        only: The stages to run. If it is empty, all are run.
+        nodes: The nodes to change. If it is empty, all are changed.
+        verifying: Whether to verify the nodes at the end.
+        reached: A function that is called with the reachable nodes before any role is applied.
+        consent: Which services in use may be replaced.
+        to_remove: Nodes that are no longer in the topology. They are removed after the others have taken over.
+        full: Whether to apply every role, even those whose inputs have not changed since the last run.
+        may_delete: Whether a stopped lab node that cannot be started again may be re-created, which deletes its
+            data.
     """
     workspace = run.workspace
     make_secrets(run)
@@ -134,7 +141,9 @@ def apply(
 ) -> Converged:
     """Apply the required roles on these nodes.
 
-    check: only report what would change. note: an additional listener.
+    Args:
+        note: An additional listener for the events of the run.
+        check: Whether to report what would change, without changing it.
     """
     for name, known in work.known.items():
         if known.why:
@@ -158,9 +167,13 @@ def replace_services(run: Run, replaced: Sequence[Replaced], consent: Consent) -
 def to_verify(
     stages: Sequence[Stage], converged: Converged, groups: set[str], *, everything: bool
 ) -> Sequence[str] | None:
-    """Return the roles to verify, empty for all, None for none. Roles of failed stages are left out.
+    """Return the roles to verify. Roles of failed stages are left out.
 
-    groups: the existing roles; everything: whether all stages were run.
+    An empty result means all roles, and None means that nothing is verified.
+
+    Args:
+        groups: The roles that the cluster uses.
+        everything: Whether all stages were run.
     """
     failed = {task.stage for task in converged.failures}
     if everything and not failed:
@@ -170,7 +183,10 @@ def to_verify(
 
 
 def keep_own_files(run: Run, reachable: Sequence[str]) -> None:
-    """Back up the cluster's own files to the reachable nodes that keep them, and delete other copies."""
+    """Back up the topology, secrets and keys to the reachable nodes that should keep them.
+
+    If a new version was stored, the copies on all other nodes are deleted.
+    """
     workspace = run.workspace
     wanted = all_copy_nodes(workspace.topology)
     hosts = [host for host in workspace.inventory.hosts if host.name in reachable]
@@ -200,7 +216,10 @@ def make_secrets(run: Run) -> None:
 
 
 def contact_all(run: Run, outcome: Outcome, nodes: Sequence[str]) -> list[str]:
-    """Contact the nodes, and return those that answer. Raises ClusterError if a key changed or no node answers."""
+    """Contact the nodes, and return those that answer.
+
+    Raises ClusterError if a host key changed or no node answers.
+    """
     with run.stage(CONTACT, TITLES[CONTACT]):
         contacts = run.call_nodes()
         for row in contacts.values():
@@ -220,7 +239,7 @@ def contact_all(run: Run, outcome: Outcome, nodes: Sequence[str]) -> list[str]:
 
 
 def no_usable_node(errors: Sequence[ClusterError]) -> ClusterError:
-    """Return the error if no node can be used: the first one, with the number of others."""
+    """Return the error for a run without a usable node: the first node's error, with the number of nodes."""
     first = errors[0]
     others = f" ({len(errors)} nodes in total, none is usable)" if len(errors) > 1 else ""
     return ClusterError(first.what + others, why=first.why, hint=first.hint, code=Exit.UNREACHABLE)

@@ -6,7 +6,9 @@ from dataclasses import dataclass
 from typing import Any
 from urllib.parse import urlencode
 
-BLOCK = 4 * 3600  # seconds; the highest value of each block counts, because it reaches the limit first
+# Time is divided into blocks of this many seconds. The highest value of each block is used, because peaks reach a
+# limit first.
+BLOCK = 4 * 3600
 BLOCKS_A_DAY = 86400 // BLOCK
 LOOK_BACK = 28 * BLOCKS_A_DAY  # blocks; older data is not representative
 Row = Mapping[str, Any]
@@ -14,7 +16,13 @@ Row = Mapping[str, Any]
 
 @dataclass(frozen=True)
 class Resource:
-    """A resource that can run out. used, limit: PromQL, maximum of a block; label: distinguishes instances."""
+    """A resource that can run out.
+
+    Attributes:
+        used: The PromQL expression for the highest usage in a block.
+        limit: The PromQL expression for the capacity.
+        label: The metric label that distinguishes several such resources on one node, for example "mountpoint".
+    """
 
     name: str
     unit: str
@@ -25,7 +33,12 @@ class Resource:
 
 @dataclass(frozen=True)
 class Series:
-    """The usage of a resource on a node: a value for each block until now, None if it is unknown."""
+    """The usage of a resource on a node over time.
+
+    Attributes:
+        what: Which of several such resources on the node is meant, for example the mount point of a disk.
+        used: The usage in each block until now, or None for a block without a value.
+    """
 
     resource: str
     unit: str
@@ -83,9 +96,9 @@ RESOURCES = (
 
 
 def paths(now: int) -> list[str]:
-    """Return the paths of the queries in Prometheus' HTTP API, two for each resource.
+    """Return the paths of the queries in Prometheus' HTTP API: the usage and the limit of each resource.
 
-    now: seconds since the epoch. Limits are from the last day, because a node may be down now.
+    `now` is a Unix time. A limit is its last value within the past day, because a node may be down now.
     """
     period = {"start": now - (LOOK_BACK - 1) * BLOCK, "end": now, "step": BLOCK}
     queries = []
@@ -125,6 +138,6 @@ def key(resource: Resource, row: Row) -> tuple[str, str]:
 
 
 def blocks(values: list[tuple[float, str]], now: int) -> tuple[float | None, ...]:
-    """Return the values by block, from the first known one."""
+    """Return one value for each block, from the oldest block with a value until now. Gaps are None."""
     by_age = {round((now - at) / BLOCK): float(value) for at, value in values}
     return tuple(by_age.get(age) for age in range(max(by_age, default=-1), -1, -1))

@@ -16,25 +16,31 @@ from cluster_cli.base.errors import ClusterError
 from cluster_cli.operations.forecast.history import BLOCKS_A_DAY
 
 WEEK = 7 * BLOCKS_A_DAY
-WEEKS = 2  # of history are needed to distinguish a weekly cycle from a trend
-HARMONICS = 6  # of a week: enough for weekends (with three, 12 of 30 trends with weekends were not found)
+WEEKS = 2  # weeks of history that are needed to distinguish a weekly cycle from a trend
+# The number of harmonics in the weekly cycle. Six are enough to model weekends. With three, 12 of 30 trends in
+# series with weekends were not found.
+HARMONICS = 6
 PATHS, SEED = 400, 1  # simulated futures, with a fixed seed so that results are repeatable
-# The interval should contain 90 %. The model assumes that its variances are exact, so its 5 % and 95 % are too
-# narrow.
+# The quantiles of the time at which the limit is reached. The interval should contain 90 % of the outcomes. The
+# model treats its estimated variances as exact, so its 5 % and 95 % quantiles would be too close together.
 EARLY, MIDDLE, LATE = 0.025, 0.5, 0.975
 SURE = 2.326  # standard deviations; the 99th percentile of a normal distribution
-ROUNDS = 50  # of the optimiser; it needs about twenty
-PERCENT = 100  # the optimiser is inaccurate with small numbers
-GRAIN = 1e-6  # of the limit; smaller changes are ignored
+ROUNDS = 50  # the maximum number of iterations of the optimiser; it needs about twenty
+PERCENT = 100  # values are scaled to percent, because the optimiser is inaccurate with small numbers
+GRAIN = 1e-6  # changes smaller than this fraction of the limit are ignored
 
 
 @dataclass(frozen=True)
 class Trend:
-    """The trend of a series, in shares of the limit and in blocks from now.
+    """The trend of a series. Usage is a fraction of the limit, and times are in blocks from now.
 
-    drift: growth per block; certain: whether it grows, with 99 % probability; chance: probability that the limit
-    is reached within the period; meets: after how many blocks (early, expected, late), None if later than the
-    period; needed: a limit that nearly all simulated futures stay below.
+    Attributes:
+        drift: The growth per block.
+        certain: Whether the series grows, with 99 % confidence.
+        chance: The probability that the limit is reached within the forecast period.
+        meets: The earliest, the expected and the latest block in which the limit is reached. None means later than
+            the period.
+        needed: A limit that nearly all simulated futures stay below.
     """
 
     drift: float
@@ -45,15 +51,16 @@ class Trend:
 
 
 def trend(values: Sequence[float | None], ahead: int) -> Trend:
-    """Return the trend of shares of a limit, one per block, for the next `ahead` blocks.
+    """Return the trend for the next `ahead` blocks. Raises ClusterError if statsmodels is not installed.
 
-    Raises ClusterError if statsmodels is not installed.
+    `values` has the usage in each block as a fraction of the limit.
     """
     present = [value for value in values if value is not None]
     if max(present) - min(present) < GRAIN:
         return Trend(0.0, False, 0.0, (None, None, None), max(present))
     with warnings.catch_warnings():
-        warnings.simplefilter("ignore")  # the interval includes the uncertainty
+        # warnings about a poor fit are not needed: the interval reflects the uncertainty
+        warnings.simplefilter("ignore")
         return fit(values, ahead)
 
 

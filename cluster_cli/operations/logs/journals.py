@@ -26,7 +26,7 @@ def read(hosts: Sequence[Host], query: Query, tell: Tell) -> list[Record]:
         )
     for name, answer in failed.items():
         tell(f"# {name}: {answer.err.strip()}")
-    # sorted as a whole, because journals are in order of arrival
+    # sort all records by time, because a journal has them in the order of their arrival
     return sorted(
         from_journal(name, json.loads(line))
         for name, answer in answers.items()

@@ -11,7 +11,16 @@ READER = "python3 -I /usr/local/lib/cluster/logs"  # installed by role logs
 
 @dataclass(frozen=True)
 class Query:
-    """nodes, services: empty for all. since, until: as for journalctl(1); until is "" for no end."""
+    """Which log records to read.
+
+    Attributes:
+        nodes: The nodes whose records are read. If it is empty, all nodes are included.
+        services: The services whose records are read. If it is empty, all services are included.
+        since: The start time, in a format of journalctl(1).
+        until: The end time, in the same format, or "" for no end.
+        security: Whether to read only security records, such as logins.
+        follow: Whether to keep reading new records.
+    """
 
     nodes: tuple[str, ...] = ()
     services: tuple[str, ...] = ()

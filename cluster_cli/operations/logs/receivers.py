@@ -35,9 +35,9 @@ def read(hosts: Sequence[Host], query: Query, tell: Tell) -> list[Record] | None
 
 
 def without_repeats(records: Iterable[Record]) -> Iterator[Record]:
-    """Yield each record once: a sender that was killed may send some again.
+    """Yield each record once, because a sender that was killed may send some records again.
 
-    Lines of files, which have no process ID, can be equal by themselves.
+    Records from log files have no process ID, so different ones can look equal. They are all kept.
     """
     seen: set[Record] = set()
     for record in records:

@@ -30,7 +30,14 @@ UNIT = re.compile(rf"({PART}(?:-{PART})*)(-[0-9]+)*(@.*)?\.service")
 
 @dataclass(frozen=True, order=True)
 class Record:
-    """A log record. at: UTC time in a sortable format. uid, pid: of the sender, "-" if unknown."""
+    """A log record.
+
+    Attributes:
+        at: The time in UTC, in a format that can be sorted as text.
+        uid: The user ID of the process that logged the record, or "-" if it is unknown.
+        speaker: The name of that process, or its syslog identifier.
+        pid: The ID of that process, or "-" if it is unknown.
+    """
 
     at: str
     node: str
@@ -58,7 +65,7 @@ def from_line(line: str) -> Record | None:
 
 
 def from_journal(node: str, row: Mapping[str, Any]) -> Record:
-    """Return a record from a journal entry in JSON. Text that is not UTF-8 is a list of bytes there."""
+    """Convert a journal entry in JSON to a record. journalctl prints a non-UTF-8 message as a list of bytes."""
     text = row.get("MESSAGE") or ""
     seconds = int(row["__REALTIME_TIMESTAMP"]) / 1e6
     return Record(
@@ -74,7 +81,10 @@ def from_journal(node: str, row: Mapping[str, Any]) -> Record:
 
 
 def service(row: Mapping[str, Any]) -> str:
-    """Return the service that logged the record, or that systemd logged it for, as in sender.conf.j2."""
+    """Return the service that logged a journal entry, or the service that an entry of systemd is about.
+
+    The rules match those in the template sender.conf.j2 of the role `logs`.
+    """
     unit = str(row.get("_SYSTEMD_UNIT", ""))
     if unit == "init.scope" and row.get("UNIT"):
         unit = str(row["UNIT"])

@@ -40,7 +40,7 @@ def hosts(path: Path) -> Iterator[tuple[str, tuple[str, ...], Mapping[str, Any]]
     from ansible.vars.manager import VariableManager
 
     enabled = [name for name in constants.INVENTORY_ENABLED if name not in (*FORMATS, "cluster.core.topology")]
-    constants.INVENTORY_ENABLED = [*FORMATS, *enabled]  # the ansible.cfg of a checkout of cluster has fewer
+    constants.INVENTORY_ENABLED = [*FORMATS, *enabled]  # the project's ansible.cfg enables fewer plugins
     loader = DataLoader()
     try:
         inventory = InventoryManager(loader=loader, sources=[str(path)])
@@ -55,7 +55,7 @@ def hosts(path: Path) -> Iterator[tuple[str, tuple[str, ...], Mapping[str, Any]]
 
 
 def listed(name: str, groups: tuple[str, ...], variables: Mapping[str, Any]) -> Listed:
-    """Return a host. Ansible also accepts the older names that begin with ansible_ssh_."""
+    """Convert an inventory host to a machine. As in Ansible, the older `ansible_ssh_*` names are accepted."""
     known = {key.replace("ansible_ssh_", "ansible_"): value for key, value in variables.items()}
     arguments = " ".join(str(known.get(f"ansible_{kind}_args", "")) for kind in ("common", "extra"))
     return Listed(

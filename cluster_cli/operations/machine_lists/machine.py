@@ -1,4 +1,4 @@
-"""A machine of such a list, with the way to reach it."""
+"""A machine in an Ansible inventory or a Terraform state, with its SSH settings."""
 
 from collections.abc import Iterable
 from dataclasses import dataclass
@@ -6,7 +6,12 @@ from dataclasses import dataclass
 
 @dataclass(frozen=True)
 class Listed:
-    """A machine. host: where SSH connects; address: its own one, if SSH uses another."""
+    """A machine from a list.
+
+    Attributes:
+        host: The host name or address to which SSH connects.
+        address: The machine's own IP address, if it differs from `host`, for example behind NAT.
+    """
 
     name: str
     host: str
@@ -19,7 +24,7 @@ class Listed:
 
 
 def ssh_config(machines: Iterable[Listed]) -> str:
-    """Return a configuration of ssh in which every machine has its name. The user's own one applies, too."""
+    """Return an ssh_config with a `Host` block for each machine. The user's own configuration is included."""
     blocks = []
     for each in machines:
         rows = {

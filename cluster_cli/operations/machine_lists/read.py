@@ -12,9 +12,9 @@ LARGEST = 64 << 20
 
 
 def read(path: Path, wanted: Sequence[str] = ()) -> list[Listed]:
-    """Return the machines of a list. wanted: names of machines and groups; by default, all.
+    """Return the machines in an Ansible inventory or a Terraform state. Raises ClusterError if there are none.
 
-    Raises ClusterError if there are none.
+    `wanted` selects machines by their names or by the names of their groups. By default, all are returned.
     """
     state = terraform(path)
     found = ansible_inventory.machines(path) if state is None else terraform_state.machines(state)

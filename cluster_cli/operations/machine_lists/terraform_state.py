@@ -5,7 +5,7 @@ from typing import Any
 
 from cluster_cli.operations.machine_lists.machine import Listed
 
-# Attributes with a machine's own address, and with the one that is reachable from outside, by type of resource.
+# For each resource type, the attributes with the machine's private address and with its public address.
 ADDRESSES = {
     "aws_instance": ("private_ip", "public_ip"),
     "azurerm_linux_virtual_machine": ("private_ip_address", "public_ip_address"),
@@ -34,7 +34,7 @@ def machines(state: Mapping[str, Any]) -> list[Listed]:
 
 
 def resources(state: Mapping[str, Any]) -> Iterator[tuple[str, str, Mapping[str, Any]]]:
-    """Yield type, name and attributes of each resource, in both formats."""
+    """Yield the type, name and attributes of each resource in a state file or in `terraform show -json`."""
     for each in state.get("resources", ()):
         for instance in each.get("instances", ()) if each.get("mode") == "managed" else ():
             yield each["type"], each["name"], instance.get("attributes") or {}
@@ -48,7 +48,7 @@ def resources(state: Mapping[str, Any]) -> Iterator[tuple[str, str, Mapping[str,
 
 
 def value(attributes: Any, path: str) -> str:
-    """Return the first text at a path; empty if there is none. The path continues in the items of lists."""
+    """Return the first string at a dotted path, or "" if there is none. In a list, each item is searched."""
     if isinstance(attributes, list):
         return next(filter(None, (value(each, path) for each in attributes)), "")
     if not path:

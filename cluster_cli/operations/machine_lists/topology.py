@@ -21,7 +21,7 @@ HEADER = """\
 
 
 def topology_text(name: str, source: str, machines: Sequence[Listed]) -> str:
-    """Return the text of a topology. source: the list, for a comment."""
+    """Return the text of a topology. `source` is the name of the machine list, for the comment at the top."""
     addresses = {each.name: address(each) for each in machines}
     document = {
         "name": name,
@@ -38,7 +38,12 @@ def comment(machine: Listed) -> str:
 
 
 def node(machine: Listed, own: IPv4Address, common: Ssh = NO_SETTINGS) -> dict[str, Any]:
-    """Return the entry of a node. common: the SSH settings of all nodes, which it does not repeat."""
+    """Return the entry of a node.
+
+    Args:
+        own: The node's IP address.
+        common: The SSH settings that all nodes share. The entry does not repeat them.
+    """
     usual = {"user": DEFAULT_USER, "port": 22, **common.model_dump(exclude_none=True)}
     ssh = {
         "host": machine.host if machine.host != str(own) and is_address(machine.host) else "",
@@ -66,7 +71,7 @@ def address(machine: Listed) -> IPv4Address:
 
 
 def common_network(addresses: Iterable[IPv4Address]) -> IPv4Network:
-    """Return the smallest network with all addresses that has at least the usual size."""
+    """Return the smallest network that contains all addresses and is at least as large as a /24."""
     known = list(addresses)
     network = IPv4Network((known[0], USUAL_PREFIX), strict=False)
     while not all(each in network for each in known):

@@ -8,7 +8,7 @@ from cluster_cli.base.outcome import Outcome
 def system(outcome: Outcome) -> dict[str, Any]:
     """Return load, uptime in seconds, usage of the root disk, and whether updates need a reboot.
 
-    outcome: of questions.SYSTEM.
+    `outcome` is the result of the command `questions.SYSTEM`.
     """
     rows = outcome.stdout.split()
     if outcome.rc or len(rows) < 3:

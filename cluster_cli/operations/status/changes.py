@@ -12,15 +12,15 @@ NUMBER = re.compile(r"(?<![\w.])[+-]?\d+(?:\.\d+)?(?![\w.])")  # separate number
 
 
 def changes(before: Document, after: Document) -> list[Change]:
-    """Return what changed, each as {kind: worse | better | moved, what: a few words}.
+    """Return what changed between two status documents of a cluster.
 
-    before, after: status documents of a cluster.
+    Each change has the keys `kind` ("worse", "better" or "moved") and `what` (a short description).
     """
     return [*problem_changes(before, after), *moves(before, after)]
 
 
 def problem_changes(before: Document, after: Document) -> Iterator[Change]:
-    """Yield problems and warnings that started or ended. If only their numbers changed, they are the same."""
+    """Yield problems and warnings that started or ended. Texts that differ only in numbers count as equal."""
     old, new = problems_by_text(before), problems_by_text(after)
     yield from ({"kind": "worse", "what": text} for key, text in new.items() if key not in old)
     yield from ({"kind": "better", "what": f"over: {text}"} for key, text in old.items() if key not in new)
@@ -37,7 +37,7 @@ def problems_by_text(document: Document) -> dict[str, str]:
 
 
 def moves(before: Document, after: Document) -> Iterator[Change]:
-    """Yield moves of virtual IPs and writes, and changed guarantees."""
+    """Yield virtual IPs and primaries that moved to another node, and databases whose guarantee changed."""
     old = dict(holders_and_guarantees(before))
     for what, holder in holders_and_guarantees(after):
         if what in old and old[what] != holder:

@@ -89,7 +89,10 @@ def problems(topology: Topology, document: Mapping[str, Any]) -> Iterator[Status
 def missing_members(
     topology: Topology, document: Mapping[str, Any], services: Iterable[Service]
 ) -> Iterator[StatusProblem]:
-    """Yield the services without a part in the document of which too few nodes work."""
+    """Yield a problem for each service with too few working nodes.
+
+    Services with their own part in the status document are skipped, because they report their problems themselves.
+    """
     for service in services:
         for group in service.members(topology) if not service.status else ():
             working = len(group.working(document))
@@ -99,7 +102,11 @@ def missing_members(
 
 
 def command_for_unreachable(topology: Topology, name: str, why: str) -> str:
-    """Return the command for an unreachable node: `up` starts one of a lab, `ssh` shows the error of a machine."""
+    """Return the command to suggest for an unreachable node.
+
+    `cluster trust` accepts a changed host key, `cluster up` starts a lab node, and `cluster ssh` shows why a real
+    machine does not answer.
+    """
     if HOST_KEY in why:
         return f"cluster trust {name}"
     return "cluster up" if topology.is_lab else f"cluster ssh {name}"

@@ -11,7 +11,7 @@ SYSTEM = (
 )
 ACTIVE = "systemctl is-active {}"
 FILTERS = "if nft list chain inet cluster input >/dev/null; then systemctl is-active {}; else echo flushed; fi"
-# While the disk of a log receiver is full, its unit is active without rsyslog.
+# While the disk of a log receiver is full, its unit stays active although rsyslog does not run.
 RECEIVES = (
     "if systemctl -q is-active {0} && ! pgrep -x -u {0} rsyslogd >/dev/null; then echo full; "
     "else systemctl is-active {0}; fi"

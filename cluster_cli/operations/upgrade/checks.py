@@ -15,13 +15,15 @@ from cluster_cli.runs.run import Run
 
 WAIT = "wait"
 PERIOD = 1.0
-SECONDS = 900.0  # without progress: a node may have to copy many changes, and a share many files
+# The longest wait without progress. A database node may have many changes to catch up on, and a share many files
+# to copy.
+SECONDS = 900.0
 
 
 def check(run: Run, node: str) -> None:
-    """Wait until the node works for all its services, and verify it.
+    """Wait until all services of the node work, and verify the node.
 
-    Raises ClusterError if it does not work, and KeyboardInterrupt if the verification was interrupted.
+    Raises ClusterError if they do not work, and KeyboardInterrupt if the verification was interrupted.
     """
     with run.stage(WAIT, f"Wait until all services of {node} work"):
         wait_until_working(run, node)
@@ -33,9 +35,9 @@ def check(run: Run, node: str) -> None:
 
 
 def wait_until_working(run: Run, node: str, seconds: float = SECONDS) -> None:
-    """Wait until the status shows that the node works for all its services.
+    """Wait until the status shows that all services of the node work.
 
-    The time limit begins again whenever fewer files of shares remain to be copied. Raises ClusterError after it.
+    Raises ClusterError after `seconds`. That time starts again whenever the shares have fewer files left to copy.
     """
     topology, deadline, least = run.workspace.topology, 0.0, math.inf
     while missing := list(waiting_for(topology, document := gather(topology, run.workspace.inventory), node)):

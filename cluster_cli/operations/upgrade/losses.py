@@ -1,4 +1,4 @@
-"""What is lost with the disks of a node, because no other node has it. Pure."""
+"""Find the data that would be lost with a node's disks, because no other node has it. No function does I/O."""
 
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
@@ -16,7 +16,10 @@ def losses(topology: Topology, node: str) -> Iterator[str]:
 
 
 def only_backups(document: Mapping[str, Any], *nodes: str) -> list[str]:
-    """Return of what only these nodes have backups. Backups of other nodes count if they passed their test."""
+    """Return the databases and file sets whose only backups are on these nodes.
+
+    Backups on other nodes count only if they passed their restore test.
+    """
     return [
         name
         for name, runs in document["backups"].items()
@@ -28,12 +31,15 @@ def only_backups(document: Mapping[str, Any], *nodes: str) -> list[str]:
 
 
 def has_backup(runs: Mapping[str, Any]) -> bool:
-    """Return whether a node ever stored a backup. runs: its last runs by kind, as in the status document."""
+    """Return whether a node ever stored a backup. `runs` has its last runs by kind, as in the status document."""
     return any(kind in runs and runs[kind]["at"] for kind in COPIES)
 
 
 def is_tested(runs: Mapping[str, Any]) -> bool:
-    """Return whether a node has a backup that was restored as a test. Backups of plain files have no such test."""
+    """Return whether a node has a backup that passed a restore test ("proof" in the status document).
+
+    Backups of plain files have no such test, so any backup of them counts.
+    """
     return has_backup(runs) and ("proof" not in runs or bool(runs["proof"]["at"]))
 
 
@@ -42,7 +48,9 @@ def refuse_only_backups(document: Mapping[str, Any], node: str) -> None:
     if not (names := only_backups(document, node)):
         return
     if not document["nodes"][node]["reachable"]:
-        hint = f"make it answer; or if its disk is lost, reinstall it, then: cluster trust {node}, and cluster up"
+        hint = (
+            f"make it reachable; or if its disk is lost, reinstall it, then: cluster trust {node}, and cluster up"
+        )
     elif len(document["backups"][names[0]]) > 1:
         hint = f"let another backup node make one: cluster backup run {names[0]}, then: cluster backup verify"
     else:

@@ -13,7 +13,7 @@ SSH = ("host", "host_key")  # settings below `ssh`
 
 def changed_settings(workspace: Workspace, node: str, settings: Mapping[str, str]) -> Changed:
     """Return the topology file with new settings of a node."""
-    refusal = Refusal(f"{node} cannot be replaced", "correct what the reasons name")
+    refusal = Refusal(f"{node} cannot be replaced", "fix the listed problems")
     ssh_settings = {key: value for key, value in settings.items() if key in SSH}
     others = [(key, value) for key, value in settings.items() if key not in SSH]
     known: Any = workspace.topology.nodes[node].ssh.model_dump(mode="json", exclude_none=True)
@@ -33,7 +33,7 @@ def write_settings(workspace: Workspace, node: str, settings: Mapping[str, str])
 
 
 def is_moved(workspace: Workspace, node: str, settings: Mapping[str, str]) -> bool:
-    """Return whether the new settings lead to another machine than the topology file."""
+    """Return whether the new settings refer to a different machine than the topology file does."""
     known = workspace.topology.nodes[node]
     now = {"address": str(known.address), "host": known.ssh.host}
     return any(key in settings and settings[key] != value for key, value in now.items())

@@ -1,4 +1,4 @@
-"""The order in which nodes are changed, and what clients notice. Pure."""
+"""The order in which nodes are changed, and what clients notice. No function does I/O."""
 
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
@@ -10,8 +10,9 @@ from cluster_cli.topology.model import Topology
 def in_order(topology: Topology, document: Mapping[str, Any], nodes: Sequence[str]) -> list[str]:
     """Return the nodes in the order in which they are changed.
 
-    Nodes without data are first, then one service with data after the other, then load balancers with virtual IPs.
-    In each of these groups, a node that takes writes or holds a virtual IP is the last one.
+    Nodes without data come first. The nodes of services with data follow, one service after the other. Load
+    balancers with virtual IPs come last. Within each group, a node that accepts writes or holds a virtual IP is
+    the last one.
     """
     members = cluster_of(topology).members()
     with_data = [group for group in members if group.copies]
@@ -26,7 +27,7 @@ def in_order(topology: Topology, document: Mapping[str, Any], nodes: Sequence[st
 
 
 def effects(topology: Topology, document: Mapping[str, Any], node: str) -> Iterator[str]:
-    """Yield what clients notice while a node is changed; nothing if others do its work."""
+    """Yield what clients notice while a node is changed. If other nodes do its work unnoticed, yield nothing."""
     members = [group for group in cluster_of(topology).members() if node in group.nodes]
     alone = list(dict.fromkeys(group.title for group in members if group.needed and len(group.nodes) == 1))
     if alone:

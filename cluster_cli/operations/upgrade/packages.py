@@ -23,8 +23,9 @@ PERIOD = 2.0
 class Update:
     """An update of a package.
 
-    held: whether an administrator keeps the old version (apt-mark hold). returnable: whether the mirrors still
-    have the old version.
+    Attributes:
+        held: Whether an administrator keeps the old version with `apt-mark hold`.
+        returnable: Whether the mirrors still have the old version, so that the update can be rolled back.
     """
 
     name: str
@@ -37,9 +38,13 @@ class Update:
 
 @dataclass(frozen=True)
 class System:
-    """The software of a node. release: the name of its Debian release; updates: those it could install.
+    """The software of a node.
 
-    upgrading: the new release if an upgrade to it is not complete. The node then has packages of both.
+    Attributes:
+        release: The name of the node's Debian release.
+        updates: The updates that the node could install.
+        upgrading: Only during an unfinished release upgrade, when the node has packages of both releases. The name
+            of the new release.
     """
 
     release: str
@@ -48,7 +53,7 @@ class System:
 
 
 def available(hosts: Sequence[Host]) -> dict[str, System]:
-    """Return the release and the updates of each node. Raises ClusterError if a node does not tell them."""
+    """Return the release and the updates of each node. Raises ClusterError if a node cannot list them."""
     answers = ssh.on_all(hosts, lambda host: request(host, {"step": "list"}, LIST_SECONDS))
     return {
         node: System(answer["release"], [Update(**row) for row in answer["updates"]], answer["upgrading"])
@@ -57,7 +62,11 @@ def available(hosts: Sequence[Host]) -> dict[str, System]:
 
 
 def selected(updates: Sequence[Update], names: Sequence[str], *, everything: bool) -> list[Update]:
-    """Return the updates to install. names: of packages; without any, only security updates, or everything."""
+    """Return the updates to install.
+
+    These are the updates of the packages in `names`. Without names, they are all updates if `everything` is set,
+    and otherwise only the security updates.
+    """
     if names:
         return [update for update in updates if update.name in names]
     return [update for update in updates if everything or update.security]
@@ -74,7 +83,7 @@ def upgrade_release(host: Host, old: str, new: str) -> bool:
 
 
 def carry_out(host: Host, step: Mapping[str, Any]) -> bool:
-    """Change packages, and restart what still uses old files. Return whether the node needs a reboot."""
+    """Change packages, and restart services that still use replaced files. Return whether a reboot is needed."""
     answer = persistent_request(host, step)
     program = text_of("hardening.restart_outdated")
     done = ssh.run(host, "python3 -IB -", stdin=program, timeout=RESTART_SECONDS)

@@ -6,16 +6,20 @@ from dataclasses import dataclass, field
 from cluster_cli.base.counts import count
 from cluster_cli.operations.upgrade.packages import Update
 
-MOST = 8  # packages that are shown for a node
+MOST = 8  # the most packages that are listed for one node
 
 
 @dataclass(frozen=True)
 class NodePlan:
     """The change of one node.
 
-    updates: those to install; held: those that an administrator holds back. versions: old and new ones of the
-    system and its services, for a new release. effects: what clients notice. losses: data that is deleted with the
-    node. continues: whether an earlier change of this node did not end.
+    Attributes:
+        updates: The updates to install.
+        held: The updates that are skipped because an administrator holds the packages.
+        versions: Only for a release upgrade. Texts with the old and new versions of the system and its services.
+        effects: What clients notice.
+        losses: The data that is deleted with the node.
+        continues: Whether an earlier change of this node was interrupted and is now continued.
     """
 
     node: str
@@ -39,9 +43,12 @@ class NodePlan:
 
 @dataclass(frozen=True)
 class UpgradePlan:
-    """The changes in their order.
+    """The plan of an upgrade.
 
-    kept: nodes that are not changed, with the reason. no_return: the point of no return.
+    Attributes:
+        nodes: The changes of the nodes, in their order.
+        kept: The nodes that are not changed, each with the reason.
+        no_return: A text that says from which point the upgrade cannot be undone.
     """
 
     nodes: Sequence[NodePlan] = ()
