@@ -1,7 +1,7 @@
 """Read and change the node to which the load balancers of a database send writes.
 
-The load balancers remember it as the only entry of a stick table (docs/adr/0021). Commands: haproxy's management
-guide, section 9.3.
+The load balancers remember this node as the only entry of a stick table (docs/adr/0021). The commands are
+described in haproxy's management guide, section 9.3.
 """
 
 from collections.abc import Iterator, Sequence
@@ -15,8 +15,9 @@ from cluster_cli.databases.old_connections import close_old_connections
 from cluster_cli.databases.plan import refused
 from cluster_cli.services.database.frontends import WRITE
 
-LEAVING = "/run/cluster-leaving"  # if it is new, health checks for writes fail (roles/doorbell)
-KEY = 1  # of the entry in the stick table (roles/haproxy: stick on int(1))
+# While this file exists and is recent, the node's health check for writes fails (see roles/doorbell).
+LEAVING = "/run/cluster-leaving"
+KEY = 1  # the key of the stick table's only entry (roles/haproxy has `stick on int(1)`)
 
 
 def write_backend(live: Live) -> str:
@@ -33,7 +34,9 @@ def writer(live: Live) -> str | None:
 
 
 def nodes_up(live: Live) -> set[str]:
-    """Return the nodes that a load balancer considers healthy for writes, even if unreachable from here."""
+    """Return the nodes that any load balancer considers healthy for writes, even if this machine cannot reach
+    them.
+    """
     views = (
         haproxy_servers(Outcome(0, text, "")).get(write_backend(live), {})
         for text in live.ask_balancers("show stat").values()
@@ -42,7 +45,7 @@ def nodes_up(live: Live) -> set[str]:
 
 
 def refuse_reachable(live: Live, excluded: Sequence[str], lines: tuple[str, ...]) -> None:
-    """Raise ClusterError if a load balancer reaches an excluded node: two groups could take writes."""
+    """Raise ClusterError if a load balancer still reaches an excluded node, which could then accept writes too."""
     if excluded and (running := sorted(set(excluded) & nodes_up(live))):
         why = "the load balancers still reach it, so it could be taking writes:"
         raise refused(f"{', '.join(running)} is still running", why, "make it reachable from here", lines)
@@ -69,11 +72,10 @@ def writes_paused(live: Live, node: str) -> Iterator[None]:
 
 
 def send_writes(live: Live, to: str, before: str | None = None) -> None:
-    """Send all writes to a node, and close the sessions of the previous one.
+    """Send all writes to the node `to`, and close the sessions of `before`, the previous primary.
 
-    The health of a server that is set here is valid until the next check, which then has the same result.
-
-    Raises ClusterError if the load balancers do not agree afterwards.
+    The servers' health is set by hand, so that the change does not wait for the next health check, which will
+    confirm it. Raises ClusterError if the load balancers do not agree afterwards.
     """
     backend, number = write_backend(live), live.nodes.index(to) + 1
     health = [f"set server {backend}/{before} health down"] if before else []

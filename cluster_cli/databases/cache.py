@@ -21,7 +21,7 @@ SECONDS = 45.0  # Sentinel needs up to 10 seconds to notice a preferred replica
 
 @dataclass(frozen=True)
 class LiveCache:
-    """A cache of a running cluster. tell(node, text): reports progress."""
+    """A cache of a running cluster. `tell(node, text)` is called to report progress."""
 
     name: str
     cache: Cache
@@ -35,7 +35,7 @@ class LiveCache:
         return Outcome(answer.rc, answer.out, answer.err)
 
     def state(self) -> Mapping[str, Any]:
-        """Return its part of the status document."""
+        """Return the cache's entry in the status document."""
         with ThreadPoolExecutor() as pool:
             outcomes = pool.map(lambda node: self.run(node, QUESTION), self.cache.members)
             answers: dict[str, Any] = {
@@ -63,7 +63,7 @@ def make_plan(live: LiveCache, to: str | None) -> Plan:
 
 
 def carry_out(live: LiveCache, plan: Plan) -> None:
-    """Let the replica take over. Writes wait until it has all of them."""
+    """Promote the replica. Clients' writes are paused until the replica has caught up with the old primary."""
     address = address_texts(live.workspace.topology, "cluster")[plan.node]
     live.tell(plan.node, "is announced to the Sentinels, which takes up to 10 s")
     outcome = live.run(plan.node, f"python3 -IB {PROGRAM} switch_over {address}")
@@ -73,9 +73,10 @@ def carry_out(live: LiveCache, plan: Plan) -> None:
 
 
 def chosen(workspace: Workspace, name: str | None, node: str | None) -> LiveCache | None:
-    """Return the cache that a switchover concerns; None if it is a database.
+    """Return the cache that a switchover is about, or None if it is about a database.
 
-    name, node: as the user gave them. Without both, it is the only cache of a cluster without databases.
+    `name` and `node` are the user's arguments. If both are None, a cluster's only cache is chosen, provided that
+    the cluster has no database.
     """
     caches, databases = redis_caches(workspace.topology), workspace.topology.databases
     if name is None and node is not None:

@@ -1,4 +1,8 @@
-"""Exchange the data of a running database, in steps that each node runs (cluster_node/backup_source/exchange)."""
+"""Replace the data of a running database with restored data, in steps that each node runs.
+
+The steps are implemented in cluster_node/backup_source/exchange. A "note" is a file on the nodes that records the
+progress of a restore.
+"""
 
 import json
 import subprocess
@@ -17,7 +21,7 @@ EXCHANGE_PROGRAM = "python3 -I /usr/local/lib/cluster/exchanger"
 STEP_SECONDS, COPY_SECONDS = 900.0, 86400.0
 MEGA = 1 << 20
 NOTHING_CHANGED = "make the node reachable, or free disk space; nothing was changed"
-HINTS = {  # by the steps after which --undo has no use
+HINTS = {  # hints for the steps whose failure --undo cannot help with
     "look": NOTHING_CHANGED,
     "room": NOTHING_CHANGED,
     "forget": "fix the cause, then run the same command again",
@@ -45,7 +49,7 @@ def find_note(states: dict[str, DataState]) -> Note | None:
 
 
 def current_note(live: Live, stored: Note) -> Note | None:
-    """Return the note that is stored now on the nodes of this one; None if there is none."""
+    """Read the current note from the nodes that `stored` was written to. Return None if they have none."""
     return (
         read(step(live, stored.node, "look", seconds=60)["note"]) if stored.node else find_note(data_states(live))
     )
@@ -74,8 +78,14 @@ def restored_size(source: Host, database: str) -> dict[str, Any]:
 def stream(source: Host, live: Live, seed: str, count: int, tell: Callable[[str, str], None]) -> None:
     """Copy restored files from a backup node to a node of the database, through this machine over SSH.
 
-    Database nodes accept data only from the operator. count: expected number of bytes. Raises ClusterError if the
+    The data takes this route because database nodes accept data only from the operator. Raises ClusterError if the
     transfer fails; an incomplete copy is not used.
+
+    Args:
+        source: The backup node.
+        seed: The database node that receives the files.
+        count: The expected number of bytes.
+        tell: A function that reports progress, called with a node and a text.
     """
     sender = pipe(source, f"{BACKUP_PROGRAM} give {live.name}", stdin=subprocess.DEVNULL)
     receiver = pipe(live.host(seed), f"{EXCHANGE_PROGRAM} receive", stdin=sender.stdout)

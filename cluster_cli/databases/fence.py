@@ -17,7 +17,7 @@ def make_plan(live: Live) -> Plan:
 
 
 def carry_out(live: Live, _plan: Plan) -> None:
-    """Block the writes. The configuration files come first, so that a restart does not allow writes."""
+    """Block the writes. The configuration files are written first, so that a restarted server stays read-only."""
     write_fence(live, live.nodes)
     mode_of(live).writes.block(live, live.nodes)
     live.tell("", f"{live.name} takes no writes")

@@ -16,7 +16,7 @@ TEXTS = {
 
 
 def refuse_half_restored(live: Live) -> None:
-    """Raise ClusterError during a restore of the whole database, when no node may take writes."""
+    """Raise ClusterError during a restore of the whole database, when no node may accept writes."""
     for answer in live.on_all(live.nodes, lambda node: live.run(node, notes.QUESTION)).values():
         note = notes.parse_answer(answer.out)
         if note and not note.node and note.phase in notes.SHUT:

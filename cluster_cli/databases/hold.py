@@ -21,6 +21,6 @@ def make_plan(live: Live, node: str) -> Plan:
 
 
 def carry_out(live: Live, plan: Plan) -> None:
-    """Execute the step on the node."""
+    """Stop applying changes on the node, and report the position at which it stopped."""
     answer = hold_of(live, plan.node, "hold").step(live, plan.node, "hold")
     live.tell("", f"{plan.node} is held at {answer['position'] or 'nothing'}")

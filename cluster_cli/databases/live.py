@@ -33,10 +33,14 @@ def refuse_to_apply(_nodes: Sequence[str], _variables: Mapping[str, Any]) -> Non
 
 @dataclass(frozen=True)
 class Live:
-    """One database of a cluster.
+    """One running database of a cluster, with access to its nodes.
 
-    tell(node, text): reports progress; node is empty for the whole database. apply(nodes, variables): applies the
-    stage `database` to these nodes, with additional role variables; raises ClusterError if that fails.
+    Attributes:
+        name: The name of the database in the topology.
+        database: The database's settings in the topology.
+        tell: `tell(node, text)` reports progress. `node` is "" for a message about the whole database.
+        apply: `apply(nodes, variables)` applies the stage `database` to these nodes, with additional role
+            variables. It raises ClusterError if that fails.
     """
 
     name: str
@@ -47,7 +51,7 @@ class Live:
 
     @property
     def nodes(self) -> tuple[str, ...]:
-        """Return the nodes with its data."""
+        """Return the nodes that hold the database's data."""
         return self.database.nodes
 
     def host(self, node: str) -> Host:
@@ -55,7 +59,7 @@ class Live:
         return self.workspace.inventory.host(node)
 
     def address(self, node: str) -> str:
-        """Return the address that the other nodes use, which is also in the server's certificate."""
+        """Return the address at which the other nodes reach this node. It is also in the server's certificate."""
         return str(self.host(node).vars["doorbell_address"])
 
     def run(self, node: str, command: str, stdin: str = "", seconds: float = SECONDS) -> ssh.Answer:
@@ -97,7 +101,10 @@ class Live:
 
 
 def ask_haproxy(hosts: Iterable[Host], *commands: str) -> dict[str, str]:
-    """Return the answers of haproxy on these nodes to some commands (its management guide, section 9.3)."""
+    """Send commands to haproxy's admin socket on these nodes, and return the answers by node.
+
+    The commands are described in haproxy's management guide, section 9.3.
+    """
     words = "; ".join(commands)
     answers = ssh.on_all(
         hosts, lambda host: ssh.run(host, f"echo {ssh.quoted(words)} | {ADMIN_SOCKET}", timeout=5)

@@ -16,16 +16,22 @@ QUESTION = (
     f"{MARIADB_COMMAND} -BNe \"SHOW STATUS LIKE 'wsrep%'; "
     "SELECT 'fragments', @@GLOBAL.wsrep_trx_fragment_size; SELECT 'history', @@GLOBAL.gtid_binlog_state\""
 )
-RESERVE_DIVISOR, MAX_RESERVE = 64, 2 << 20  # twice Galera's, as the cache drops old changes while the node starts
+# The reserve is twice as large as Galera's own, because the cache keeps dropping old changes while the node
+# starts.
+RESERVE_DIVISOR, MAX_RESERVE = 64, 2 << 20
 
 
 @dataclass(frozen=True)
 class Cache:
-    """The cached changes of a node.
+    """The state of a node's write-set cache (gcache).
 
-    group: UUID of the Galera group. first, last: sequence numbers of the oldest change, 0 without any, and of the
-    newest. fragments: whether transactions are replicated in fragments, which are not in the binary log until they
-    commit. history: the GTIDs of the node.
+    Attributes:
+        group: The UUID of the Galera group.
+        first: The sequence number of the oldest cached change, or 0 if the cache is empty.
+        last: The sequence number of the newest change.
+        fragments: Whether transactions are replicated in fragments (streaming replication). Fragments are not in
+            the binary log until the transaction commits.
+        history: The node's `gtid_binlog_state`.
     """
 
     group: str
@@ -48,7 +54,7 @@ def parse_cache(outcome: Outcome | None) -> Cache | None:
 
 
 def required_seqno(caches: Mapping[str, Cache]) -> int | None:
-    """Return the first change up to which a node must have all data to join by IST; None if nothing is cached."""
+    """Return the lowest sequence number from which a node can join by IST, or None if nothing is cached."""
     firsts = [cache.first for cache in caches.values() if cache.first]
     if not firsts:
         return None
@@ -57,7 +63,10 @@ def required_seqno(caches: Mapping[str, Cache]) -> int | None:
 
 
 def refusal(restored: RestoredPosition, caches: Mapping[str, Cache]) -> str:
-    """Return why a node with restored data cannot join by IST; empty if it can. caches: of the other nodes."""
+    """Return why a node with restored data cannot join by IST, or "" if it can.
+
+    `caches` has the cache of each other node.
+    """
     groups = {cache.group for cache in caches.values()}
     if restored.group and groups != {restored.group}:
         return (
@@ -68,7 +77,9 @@ def refusal(restored: RestoredPosition, caches: Mapping[str, Cache]) -> str:
         return f"the backup has changes up to {restored.seqno}, and the other nodes only up to {last}"
     if fragmented := [node for node, cache in caches.items() if cache.fragments]:
         names = ", ".join(fragmented)
-        return f"{names} replicates transactions in fragments (wsrep_trx_fragment_size), which no log has"
+        return (
+            f"{names} replicates transactions in fragments (wsrep_trx_fragment_size), which the binary log lacks"
+        )
     oldest = required_seqno(caches)
     if oldest is None or (restored.seqno and restored.seqno < oldest):
         cached = "nothing" if oldest is None else f"only changes after {oldest}"

@@ -30,7 +30,7 @@ COPY_HINT = (
 
 
 def preconditions(live: Live, node: str) -> Preconditions:
-    """Return whether the node can be restored: whether another one is healthy, and no application writes to it."""
+    """Return the preconditions for restoring the node: another node is healthy, and no client writes to this one."""
     nodes = members(live)
     others = [name for name, row in nodes.items() if name != node and takes_part(row)]
     hint = "see: cluster status; after an outage of all nodes: cluster recover"
@@ -73,7 +73,7 @@ def remaining_changes(live: Live, node: str, restored: RestoredPosition) -> str:
 
 
 def history(live: Live, node: str, restored: RestoredPosition) -> Sequence[str]:
-    """Return the GTIDs that the binary logs of a node with this data would have."""
+    """Return the `gtid_binlog_state` that a node would have at the restored position."""
     return gtid.history_until(next(iter(caches(live, node).values())).history, restored.gtid)
 
 
@@ -85,7 +85,7 @@ def carry_out(live: Live, node: str, _restored: RestoredPosition) -> None:
 
 
 def check_joined(live: Live, node: str) -> None:
-    """Report a full copy, if the node received one. Raises ClusterError if its GTIDs differ."""
+    """Tell the user if the node received a full copy. Raises ClusterError if its GTIDs differ from the group's."""
     if not step(live, node, "look")["own"]:
         live.tell("", f"the caches no longer had all changes: {node} received a full copy from another node")
     refuse_other_gtids(live, node)

@@ -23,13 +23,15 @@ def survey(live: Live, without: tuple[str, ...]) -> Outage:
     states = {node: NodeState(**json.loads(answer.stdout)) for node, answer in answers.items() if answer.rc == 0}
     silent = [node for node in included if node not in states]
     lines = [state_line(node, state) for node, state in states.items()]
-    lines += [silence(node, answers[node].stderr) for node in silent] + [f"{node}: left out" for node in without]
+    lines += [no_answer_line(node, answers[node].stderr) for node in silent] + [
+        f"{node}: left out" for node in without
+    ]
     running = any(state.status == "Primary" for state in states.values())
     hint = "see: cluster status; to start missing nodes: cluster up" if running else ""
     return Outage(tuple(lines), states, hint, silent, "repeat this command when it answers")
 
 
-def silence(node: str, error: str) -> str:
+def no_answer_line(node: str, error: str) -> str:
     """Return one line about a node whose state is unknown."""
     return ": ".join([f"{node}: did not answer", *error.strip().splitlines()[-1:]])
 
@@ -44,7 +46,8 @@ def state_line(node: str, state: NodeState) -> str:
 def choose(live: Live, outage: Outage, without: tuple[str, ...]) -> Plan:
     """Return the plan with the node to start. Raises ClusterError if the nodes have data of different groups.
 
-    The last change of a waiting server is known only when it is stopped, so the plan then names no node.
+    If a server is running and waits for its group, its last change is only known once it has been stopped. The
+    plan then names no node.
     """
     decision = plan(outage.states, list(outage.states))
     if decision.refused:

@@ -7,7 +7,9 @@ from cluster_cli.databases.mode import Candidates
 from cluster_cli.databases.plan import refused
 from cluster_cli.services.database.galera_status import takes_part
 
-NEAR = 500  # write sets, which take less than a second; there are always some while clients write
+# A node with at most this many queued write sets counts as caught up: it applies them in less than a second. While
+# clients write, the queue is never empty.
+NEAR = 500
 
 
 def candidates(live: Live, _to: str | None) -> Candidates:

@@ -6,7 +6,7 @@ from cluster_cli.databases.galera.nodes import evidence, members
 from cluster_cli.databases.live import Live
 from cluster_cli.databases.mode import WriteState
 
-BLOCK_SECONDS = 30.0  # the statement waits for running ones
+BLOCK_SECONDS = 30.0  # the statement waits until running writes have finished
 
 
 def write_state(live: Live) -> WriteState:

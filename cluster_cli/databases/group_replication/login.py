@@ -23,7 +23,10 @@ def set_passwords(live: Live, node: str) -> None:
 
 
 def statements(account: str, passwords: Sequence[str]) -> Iterator[str]:
-    """Yield the SQL statements. passwords: one or two that are valid; the node itself logs in with the first."""
+    """Yield the SQL statements that set the passwords of the replication user.
+
+    `passwords` has the valid passwords: one, or two during a rotation. The node itself logs in with the first.
+    """
     user = f"{quoted(account)}@`%`"
     set_password = f"ALTER USER {user} IDENTIFIED WITH caching_sha2_password BY"
     yield "SET GLOBAL super_read_only = OFF"  # read_only stays ON, so applications cannot write

@@ -34,7 +34,8 @@ from cluster_node.mysql.gtid_sets import GtidSet, union
 
 # Errors of a server that is starting to join, and of one that already fetches changes.
 ONGOING = ("START or STOP GROUP_REPLICATION is ongoing", "with a running replica io thread")
-JOIN_SECONDS, OUT_SECONDS = 86400.0, 180.0  # in total; while the server runs but is not a member
+JOIN_SECONDS = 86400.0  # the time limit for the whole join
+OUT_SECONDS = 180.0  # how long the server may run without being a member or recovering
 PERIOD = 1.0
 LAST_ERRORS = (
     f"journalctl -u mysql -u {JOIN_UNIT} -n 40 --no-pager -o cat | "
@@ -47,7 +48,7 @@ CONFIGURED_THRESHOLD = (
 
 
 def preconditions(live: Live, node: str) -> Preconditions:
-    """Return whether the node can be restored: whether another one is healthy, and it is not the primary."""
+    """Return the preconditions for restoring the node: another node is healthy, and this one is not the primary."""
     nodes = members(live)
     others = other_members(nodes, node)
     hint = "see: cluster status; after an outage of all nodes: cluster recover"
@@ -87,10 +88,14 @@ def purged(live: Live, nodes: Sequence[str]) -> dict[str, GtidSet]:
 
 
 def refusal(own: GtidSet, group: GtidSet, purged: Mapping[str, GtidSet]) -> str:
-    """Return why a restored node cannot join by binary logs; empty if it can.
+    """Return why a restored node cannot join by binary logs, or "" if it can.
 
-    own: its transactions. group: those of all members. purged: by member, those that its binary logs no longer
-    have. One member with all missing transactions is enough, as the node tries one after another.
+    One member with all missing transactions is enough, because the node tries one member after another.
+
+    Args:
+        own: The transactions of the restored node.
+        group: The transactions of all members.
+        purged: For each member, the transactions that its binary logs no longer have.
     """
     if extra := own - group:
         return f"the backup has transactions that the group lacks: {extra}"

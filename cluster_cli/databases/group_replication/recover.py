@@ -37,7 +37,7 @@ def choose(live: Live, outage: Outage, without: tuple[str, ...]) -> Plan:
     included = {name: row for name, row in outage.states.items() if name not in without}
     first = complete_node(included)
     if not first:
-        why = "each lacks writes of another one:"
+        why = "each node lacks writes that another node has:"
         hint = "choose the node whose writes are discarded: --without NODE"
         raise refused("no node has all writes", why, hint, outage.evidence)
     will = f"start the group of {live.name} on {first}"
@@ -71,7 +71,7 @@ def carry_out(live: Live, plan: Plan) -> None:
     """Stop replication on all nodes, start the group on one of them, and let the others join.
 
     Clients are admitted when a second node has joined, or after a few seconds. Before that, writes would be on one
-    disk only. Commits during a membership change were also observed to block forever (9.7.4).
+    disk only. Also, with MySQL 9.7.4, commits during a membership change were observed to block forever.
     """
     answering = [name for name, row in members(live).items() if row["state"] is not None]
     others = [name for name in answering if name != plan.node]
@@ -107,7 +107,7 @@ def stop_replication(live: Live, node: str) -> None:
 
 
 def bootstrap(live: Live, node: str) -> None:
-    """Start the group on a node, without clients. Raises ClusterError with the server's message."""
+    """Start the group on a node, and keep clients out. Raises ClusterError with the server's message."""
     try:
         shut = "SET GLOBAL offline_mode = ON; SET GLOBAL group_replication_bootstrap_group = ON"
         live.ask(node, f"{shut}; START GROUP_REPLICATION", BEGIN_SECONDS)

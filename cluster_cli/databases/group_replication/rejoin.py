@@ -1,4 +1,7 @@
-"""Let a node join its group again, with a copy of another node if it has transactions that the group lacks."""
+"""Let a node join its group again.
+
+If the node has transactions that the group lacks, its data is first replaced by a copy from another node.
+"""
 
 from typing import Any
 
@@ -22,10 +25,11 @@ from cluster_node.mysql.gtid_sets import GtidSet, union
 JOIN_SECONDS, COPY_SECONDS = 180.0, 3600.0
 RESTART_SECONDS = 60  # a server that received a copy uses it when it has restarted
 DATA, ASIDE, INSIDE = "/var/lib/mysql", "/var/lib/mysql-aside", "/var/lib/mysql/cluster-aside"
-KEPT = "/var/lib/mysql/.cluster-aside"  # its data from before a restore (roles/backup_source)
-INODE = f"stat -c %i {DATA}/mysql.ibd"  # a copy brings its own system tables
-# Copies the old data to a directory beside the data directory. If only the file system of the data has space, it
-# is copied into one archive there, because the server would use tablespaces in every directory below.
+KEPT = "/var/lib/mysql/.cluster-aside"  # the node's data from before a restore (roles/backup_source)
+INODE = f"stat -c %i {DATA}/mysql.ibd"  # a clone replaces this file, so a new inode shows that it succeeded
+# Copies the old data to a directory next to the data directory. If only the data directory's file system has
+# enough space, the data is stored there as a tar archive. A plain copy is not possible there, because the server
+# would load the tablespaces in any subdirectory.
 SET_ASIDE = f"""set -eu
 megabytes() {{ echo $(($1 / 1048576)); }}
 room() {{ df --output=avail --block-size=1 "$1" | tail -1; }}
@@ -75,7 +79,7 @@ def compare(live: Live, node: str) -> Comparison:
         own -= transactions_of_others(members(live), node, alive)
     donors = sorted((name for name in alive if name != node), key=lambda name: nodes[name]["role"] == "PRIMARY")
     donor = next(iter(donors), "")
-    more = f"; {len(own)} transactions that the group lacks ({own}) are then only there" if own else ""
+    more = f"; {len(own)} transactions that the group lacks ({own}) then exist only in the old data" if own else ""
     folder = f"{ASIDE} (or {INSIDE} if only that has space)"
     return Comparison(
         lines,
@@ -99,7 +103,7 @@ def transactions_of_others(nodes: dict[str, dict[str, Any]], node: str, alive: l
 
 
 def carry_out(live: Live, plan: Plan) -> None:
-    """Let the node join. If it has transactions of its own, keep its old data and copy another node first."""
+    """Let the node join. If the plan requires a copy, first save the node's old data and clone another node."""
     if plan.details["copy"]:
         kept = set_aside(live, plan.node)
         live.tell("", f"the old data of {plan.node} is kept: {kept}")

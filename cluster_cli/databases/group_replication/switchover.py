@@ -29,12 +29,12 @@ def missing(live: Live, _old: str | None, new: str) -> str:
 
 
 def move(live: Live, old: str | None, new: str) -> None:
-    """Let the group switch over while writes wait. Raises ClusterError if it chose another node."""
+    """Let the group switch over while writes are paused. Raises ClusterError if it chose another node."""
     assert old, "the plan has the primary"
     statement = f"SELECT group_replication_set_as_primary('{members(live)[new]['uuid']}', {RUNNING_SECONDS})"
     with writes_paused(live, old):
         live.ask(old, statement, ANSWER_SECONDS)
         if (after := primary(members(live))) != new:
-            why = f"{after or 'no node'} takes them"
+            why = f"{after or 'no node'} is the primary"
             raise ClusterError("the writes were not moved", why=why, hint="see: cluster status")
         send_writes(live, new, old)

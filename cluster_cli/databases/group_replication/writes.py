@@ -8,8 +8,9 @@ from cluster_cli.databases.live import Live
 from cluster_cli.databases.mode import WriteState
 from cluster_cli.databases.plan import refused
 
-SECONDS = 30.0  # the statement waits for running ones
-# Makes each new primary writable (MySQL's manual, "Configuring Member Actions"). The group stores the setting.
+SECONDS = 30.0  # the statement waits until running writes have finished
+# This member action makes each new primary writable (MySQL's manual, "Configuring Member Actions"). Whether it is
+# enabled is stored for the whole group.
 ACTION = "'mysql_disable_super_read_only_if_primary', 'AFTER_PRIMARY_ELECTION'"
 
 
@@ -37,13 +38,19 @@ def no_primary(lines: tuple[str, ...]) -> ClusterError:
 
 
 def block(live: Live, _nodes: Sequence[str]) -> None:
-    """Make the primary read-only, and each later one. Raises ClusterError if there is none, or after a timeout."""
+    """Make the primary and all future primaries read-only.
+
+    Raises ClusterError if there is no primary, or after a timeout.
+    """
     node = check_allow(live).node
     live.ask(node, f"SELECT group_replication_disable_member_action({ACTION})", SECONDS)
     live.ask(node, "SET GLOBAL super_read_only = ON", SECONDS)
 
 
 def allow(live: Live, node: str) -> None:
-    """Make the primary writable first, as only a writable one can enable the group's action."""
+    """Make the primary and all future primaries writable.
+
+    The current primary comes first, because only a writable primary can enable the member action.
+    """
     live.ask(node, "SET GLOBAL super_read_only = OFF; SET GLOBAL read_only = OFF", SECONDS)
     live.ask(node, f"SELECT group_replication_enable_member_action({ACTION})", SECONDS)

@@ -1,4 +1,7 @@
-"""The nodes whose change has not ended, on the control machine. They get no requests until it is completed."""
+"""Record on the control machine which nodes are being upgraded or replaced.
+
+These nodes get no requests from the load balancers until their change is complete.
+"""
 
 import json
 from collections.abc import Collection

@@ -1,4 +1,4 @@
-"""What a new Debian release brings, and which nodes of a lab cannot get it. Pure."""
+"""The versions in a new Debian release, and the lab nodes that cannot be upgraded. No function does I/O."""
 
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from typing import Any
@@ -8,7 +8,7 @@ from cluster_cli.topology.model import Topology
 
 NUMBERS = {"bookworm": "Debian 12", "trixie": "Debian 13", "sid": "Debian unstable"}
 ORDER = tuple(NUMBERS)
-# Versions of the services, by role: those of Debian 12 and 13.
+# For each role, the name of its software and the versions in Debian 12 and in Debian 13.
 VERSIONS = {
     "galera": ("MariaDB", "10.11", "11.8"),
     "replication": ("MariaDB", "10.11", "11.8"),
@@ -28,9 +28,10 @@ def versions(old: str, new: str, roles: Sequence[str]) -> Iterator[str]:
 
 
 def only_copy(topology: Topology, document: Mapping[str, Any], node: str) -> str:
-    """Return the data that would be lost with a lab node, because no other node gets it; empty if none.
+    """Return the data that would be lost when a lab node is re-created, or "" if other nodes have all of it.
 
-    This includes all backups: the second backup node would be replaced before the first one has new backups.
+    Backups always count as lost, even with two backup nodes: the second one would be re-created before the first
+    one has made new backups.
     """
     if any(node in runs for runs in document["backups"].values()):
         return "its backups"
@@ -39,9 +40,14 @@ def only_copy(topology: Topology, document: Mapping[str, Any], node: str) -> str
 
 
 def no_return(topology: Topology, order: Sequence[str], old: Collection[str]) -> str:
-    """Return the point of no return. order: the nodes in their order; old: all nodes with the old release."""
+    """Return a text that says from which point the upgrade cannot be undone.
+
+    Args:
+        order: The nodes to upgrade, in their order.
+        old: All nodes that have the old release.
+    """
     if not topology.is_lab:
-        return "the first node; a machine can only return with its own backup or snapshot"
+        return "the first node; a machine can only be rolled back from its own backup or snapshot"
     points = []
     for name, database in topology.databases.items():
         changing = [node for node in order if node in database.nodes]
@@ -49,8 +55,8 @@ def no_return(topology: Topology, order: Sequence[str], old: Collection[str]) ->
             points.append(f"{changing[-1]}, the last node of database {name} with the old MariaDB")
     if not points:
         return "none; each node can get its old release again"
-    backup = " Make a backup before: cluster backup run." if topology.backup else ""
+    backup = " Make a backup first: cluster backup run." if topology.backup else ""
     return (
         f"the change of {', and of '.join(points)}, which cannot read newer data."
-        f"{backup} Change no schemas and accounts until the end"
+        f"{backup} Do not change schemas or database users until the upgrade has ended"
     )

@@ -1,4 +1,4 @@
-"""Decide whether a node can stop now, and whether it works again afterwards. Pure."""
+"""Decide whether a node can be stopped now, and whether it works again afterwards. No function does I/O."""
 
 from collections.abc import Iterator, Mapping
 from typing import Any
@@ -15,7 +15,8 @@ STATUS = "see: cluster status"
 def refuse_needed(topology: Topology, document: Mapping[str, Any], node: str, *, replacing: bool) -> None:
     """Raise ClusterError if a service or its data would be lost without the node.
 
-    replacing: the data of the node is lost, too. A service that has only this node is interrupted otherwise.
+    `replacing` means that the node's data is deleted too. Without it, a service that has only this node may be
+    interrupted.
     """
     for group in cluster_of(topology).members():
         if node in group.nodes and (why := reason(group, document, node, replacing=replacing)):
@@ -40,7 +41,7 @@ def reason(group: Members, document: Mapping[str, Any], node: str, *, replacing:
     if group.to_copy(document):
         return f"the copies of {group.title} are not yet the same"
     if len(group.nodes) > 1 and not others:
-        return f"no other node works for {group.title}: {' and '.join(missing)} must work first"
+        return f"no other node serves {group.title}: {' and '.join(missing)} must work first"
     if missing and len(others) < group.needed:
         what = "lose its majority" if group.needed == majority(group.nodes) else "have too few nodes"
         verb = "is" if len(missing) == 1 else "are"
@@ -55,8 +56,9 @@ def waiting_for(topology: Topology, document: Mapping[str, Any], node: str) -> I
         stopped = [unit for unit, state in row["units"].items() if state != "active"]
         yield f"{', '.join(stopped)} must start" if row["reachable"] else "it does not answer"
     for group in cluster_of(topology).members():
-        if node in group.nodes and group.needed and not group.balanced:  # it gets no requests yet
+        # skip load-balanced services, because the node is still drained
+        if node in group.nodes and group.needed and not group.balanced:
             if not group.works(document, node):
-                yield f"it does not work for {group.title} yet"
+                yield f"it does not serve {group.title} yet"
             elif group.to_copy(document):
                 yield f"the copies of {group.title} are not yet the same"

@@ -5,7 +5,8 @@ from cluster_cli.nodes import ssh
 from cluster_cli.render.workspace import Workspace
 
 SECONDS = 3600
-# It changes only its own server, in a session without Galera and binary log. If nothing is to do, it ends at once.
+# The command changes only the local server: its session bypasses Galera and the binary log. If there is nothing to
+# do, it ends at once.
 COMMAND = "mariadb-upgrade --skip-ssl"
 
 

@@ -1,4 +1,4 @@
-"""Move the writes that a node takes to other nodes before it stops."""
+"""Switch over to another primary before a node that accepts writes is stopped."""
 
 from collections.abc import Mapping
 from dataclasses import replace
@@ -13,15 +13,15 @@ SWITCHOVER = "switchover"
 
 
 def movable_writes(topology: Topology, document: Mapping[str, Any], node: str) -> list[str]:
-    """Return the services whose writes a node takes, and another one could take."""
+    """Return the databases and caches whose primary is this node, and that have another node."""
     groups = (group for group in cluster_of(topology).members() if len(group.nodes) > 1)
     return [group.name for group in groups if group.primary(document) == node]
 
 
 def move_writes(run: Run, stage: str, document: Mapping[str, Any], node: str) -> None:
-    """Move the writes that a node takes to other nodes. A service without another node keeps them.
+    """Switch over each database and cache whose primary is this node. Those without another node are skipped.
 
-    Raises ClusterError if another node cannot take them now.
+    Raises ClusterError if no other node can become the primary now.
     """
     for name in movable_writes(run.workspace.topology, document, node):
         live, command = target(run.workspace, Request(SWITCHOVER, name, {"to": None}))

@@ -52,14 +52,14 @@ def test_the_order_is_servers_then_data_then_balancers() -> None:
 @pytest.mark.parametrize(
     ("node", "down", "replacing", "why"),
     [
-        ("db1", "db2", False, "no other node works for database main: db2 must work first"),
+        ("db1", "db2", False, "no other node serves database main: db2 must work first"),
         ("db1", "c1", False, "database main would lose its majority, because c1 is down"),
         ("db1", "db2", True, "no other node has all data of database main"),
         ("s1", "s2", False, "cache sessions would lose its majority, because s2 is down"),
         ("s3", "s2", False, "cache sessions would lose its majority, because s2 is down"),
         ("c2", "c3", False, "coordination service locks would lose its majority, because c3 is down"),
-        ("web1", "web2", False, "no other node works for backend shop: web2 must work first"),
-        ("lb1", "lb2", False, "no other node works for load balancer edge: lb2 must work first"),
+        ("web1", "web2", False, "no other node serves backend shop: web2 must work first"),
+        ("lb1", "lb2", False, "no other node serves load balancer edge: lb2 must work first"),
         ("ops", "lb1", True, ""),
         ("lb1", "ops", True, ""),
     ],
@@ -168,8 +168,8 @@ def test_a_new_service_only_declares_its_members(monkeypatch: pytest.MonkeyPatch
     refuse_needed(TOPOLOGY, healthy, "web2", replacing=False)
     with pytest.raises(ClusterError) as caught:
         refuse_needed(TOPOLOGY, failed, "web2", replacing=False)
-    assert caught.value.why == "no other node works for greeter hello: web1 must work first"
-    assert "it does not work for greeter hello yet" in waiting_for(TOPOLOGY, failed, "web1")
+    assert caught.value.why == "no other node serves greeter hello: web1 must work first"
+    assert "it does not serve greeter hello yet" in waiting_for(TOPOLOGY, failed, "web1")
     assert not list(missing_members(TOPOLOGY, failed, [greeter]))
     (problem,) = missing_members(TOPOLOGY, status_document(TOPOLOGY, "web1", "web2"), [greeter])
     assert problem.text == "greeter hello: 0 of 2 nodes work, but it needs 1"

@@ -34,8 +34,8 @@ def test_a_dead_node_can_be_replaced(node: str) -> None:
     [
         ("db1", ["db2", "db3"], "no other node has all data of database main"),
         ("db2", ["db3"], "database main would lose its majority, because db3 is down"),
-        ("web1", ["web2"], "no other node works for backend shop: web2 must work first"),
-        ("lb1", ["lb2"], "no other node works for load balancer edge: lb2 must work first"),
+        ("web1", ["web2"], "no other node serves backend shop: web2 must work first"),
+        ("lb1", ["lb2"], "no other node serves load balancer edge: lb2 must work first"),
     ],
 )
 def test_a_needed_node_is_refused(node: str, down: list[str], why: str) -> None:
@@ -47,7 +47,7 @@ def test_servers_can_have_other_names_than_their_nodes() -> None:
     text = (ROOT / "inventories/three-tier/topology.yml").read_text()
     named = "servers: {app1: {node: web1}, app2: {node: web2}}"
     for servers, why in [
-        (named, "no other node works for backend shop: web2 must work first"),
+        (named, "no other node serves backend shop: web2 must work first"),
         (named.replace("}}", "}, app3: {address: 192.0.2.1}}"), ""),
     ]:
         topology = parse(text.replace("nodes: [web1, web2], port: 80}", f"{servers}, port: 80}}"))
@@ -77,7 +77,7 @@ def test_copies_that_differ_are_waited_for() -> None:
 def test_a_changed_node_must_do_all_its_tasks() -> None:
     assert list(waiting_for(TOPOLOGY, document(), "db2")) == []
     found = list(waiting_for(TOPOLOGY, document("db2"), "db2"))
-    assert found[:2] == ["it does not answer", "it does not work for database main yet"]
+    assert found[:2] == ["it does not answer", "it does not serve database main yet"]
     stopped = document()
     stopped["nodes"]["web1"]["units"]["nginx"] = "failed"
     assert list(waiting_for(TOPOLOGY, stopped, "web1")) == ["nginx must start"]
