@@ -14,10 +14,12 @@ Evidence = tuple[str, ...]  # one line about the state of each node
 
 @dataclass(frozen=True)
 class Candidates:
-    """The nodes that can take the writes.
+    """The nodes to which a switchover can move the writes.
 
-    current: the node that takes them now; None if it is unknown. waiting: for each node that can take them, the
-    number of changes that it still has to apply. required: the condition for such a node, as text.
+    Attributes:
+        current: The node that accepts writes now, or None if it is unknown.
+        waiting: For each candidate, the number of changes that it still has to apply.
+        required: What a node must do to be a candidate, as a text that completes "it must ...".
     """
 
     evidence: Evidence
@@ -28,10 +30,14 @@ class Candidates:
 
 @dataclass(frozen=True)
 class Switchover:
-    """How writes move to another node.
+    """The functions that move the writes to another node.
 
-    candidates(live, to): `to` is the node that the operator named, or None. missing(live, old, new): the changes
-    that the new node has to apply first, as text; empty if there are few.
+    Attributes:
+        candidates: `candidates(live, to)` returns the possible new primaries. `to` is the node that the operator
+            named, or None.
+        missing: `missing(live, old, new)` returns a text about the changes that the new node must apply first, or
+            "" if it has nearly caught up.
+        move: `move(live, old, new)` moves the writes.
     """
 
     candidates: Callable[[Live, str | None], Candidates]
@@ -43,7 +49,9 @@ class Switchover:
 class WriteState:
     """The servers whose writes are to be blocked or allowed.
 
-    silent: nodes that did not answer. node: the only server to change; empty for all.
+    Attributes:
+        silent: The nodes that did not answer.
+        node: The only node to change, or "" if all nodes are changed.
     """
 
     evidence: Evidence
@@ -53,10 +61,15 @@ class WriteState:
 
 @dataclass(frozen=True)
 class Writes:
-    """How servers block and allow writes.
+    """The functions that block and allow writes.
 
-    check_block(live), check_allow(live): return the servers to change; raise ClusterError if it is not possible.
-    block(live, nodes): blocks writes on these running nodes. allow(live, node): allows them on a node.
+    Attributes:
+        check_block: `check_block(live)` returns the servers on which to block writes. It raises ClusterError if
+            that is not possible.
+        block: `block(live, nodes)` blocks writes on these running nodes.
+        check_allow: `check_allow(live)` returns the servers on which to allow writes. It raises ClusterError if
+            that is not possible.
+        allow: `allow(live, node)` allows writes on a node.
     """
 
     check_block: Callable[[Live], WriteState]
@@ -67,9 +80,12 @@ class Writes:
 
 @dataclass(frozen=True)
 class Applying:
-    """Whether a node applies changes.
+    """Whether a replica applies the changes that it receives.
 
-    held: an operator stopped it. can_be_held: it may have received changes that it has not applied.
+    Attributes:
+        held: Whether an operator has paused it with `cluster db hold`.
+        running: Whether its database server runs.
+        can_be_held: Whether it is delayed, so that it may have received changes that it has not applied yet.
     """
 
     evidence: Evidence
@@ -80,7 +96,12 @@ class Applying:
 
 @dataclass(frozen=True)
 class HoldAndRelease:
-    """How a node stops and continues to apply changes. step: runs `hold` or `release` on the node."""
+    """The functions that pause and resume the applying of changes on a delayed node.
+
+    Attributes:
+        applying: `applying(live, node)` returns whether the node applies changes.
+        step: `step(live, node, word)` runs the step "hold" or "release" on the node.
+    """
 
     applying: Callable[[Live, str], Applying]
     step: Callable[[Live, str, str], Mapping[str, Any]]
@@ -88,11 +109,16 @@ class HoldAndRelease:
 
 @dataclass(frozen=True)
 class Comparison:
-    """The data of a node, compared with its database.
+    """The result of comparing a node's data with its database, before a rejoin.
 
-    joined: a sentence if the node already takes part; otherwise empty. follow: what is done without a copy; empty
-    if the node needs one. copy: what is done with a copy. stake: what may be lost by a copy. primary: whether the
-    node takes the writes. first: what must happen before the data can be compared.
+    Attributes:
+        joined: A sentence for the user if the node is already a member, and "" otherwise.
+        follow: A description of the rejoin without a copy, or "" if the node needs a copy of the data.
+        copy: A description of the rejoin with a copy.
+        stake: A warning about what a copy may destroy.
+        primary: Whether the node accepts the writes.
+        details: Further input for `Rejoin.carry_out`.
+        first: A step that must run before the data can be compared, or None.
     """
 
     evidence: Evidence
@@ -107,7 +133,10 @@ class Comparison:
 
 @dataclass(frozen=True)
 class Rejoin:
-    """How a node returns to its database. The plan's detail `copy` says whether it needs a copy."""
+    """The functions that bring a node back into its database.
+
+    The plan for `carry_out` says in `details["copy"]` whether the node needs a copy of the data.
+    """
 
     compare: Callable[[Live, str], Comparison]
     carry_out: Callable[[Live, Plan], None]
@@ -115,10 +144,13 @@ class Rejoin:
 
 @dataclass(frozen=True)
 class Outage:
-    """The nodes after an outage. states: by node, as the mode describes them.
+    """The state of the nodes after an outage.
 
-    hint_if_running: what to do instead of a recovery; empty if the group does not run. silent: nodes that did not
-    answer. hint_if_silent: how to make them answer.
+    Attributes:
+        states: The state of each node, in the mode's own format.
+        hint_if_running: What to do instead of a recovery if the group still runs, and "" otherwise.
+        silent: The nodes that did not answer.
+        hint_if_silent: Advice on how to make those nodes answer.
     """
 
     evidence: Evidence
@@ -130,10 +162,13 @@ class Outage:
 
 @dataclass(frozen=True)
 class Recovery:
-    """How a group starts again after all its nodes stopped.
+    """The functions that start a group again after all its nodes stopped.
 
-    survey: returns the state of the nodes without the excluded ones. choose: returns the plan with the node that
-    starts first.
+    Attributes:
+        survey: `survey(live, without)` returns the state of the nodes. `without` names the nodes that the operator
+            has excluded.
+        choose: `choose(live, outage, without)` returns the plan with the node that starts first.
+        carry_out: `carry_out(live, plan)` starts the group.
     """
 
     survey: Callable[[Live, tuple[str, ...]], Outage]
@@ -145,8 +180,11 @@ class Recovery:
 class Preconditions:
     """Whether one node can be restored while the others stay in use.
 
-    no_source: (reason, hint) if no other node has all data. hint_if_in_use: what to do first if the node takes
-    writes; otherwise empty. will, stake: as in a plan.
+    Attributes:
+        no_source: A reason and a hint if no other node has all data, and None otherwise.
+        hint_if_in_use: What to do first if the node accepts writes, and "" otherwise.
+        will: A description of what the restore will do.
+        stake: A warning about what may be lost or interrupted.
     """
 
     evidence: Evidence
@@ -158,12 +196,17 @@ class Preconditions:
 
 @dataclass(frozen=True)
 class Readmission:
-    """How a node that was restored from a backup gets the changes since then.
+    """The functions with which a node that was restored from a backup catches up with its database.
 
-    remaining_changes: a sentence about the changes to fetch; raises ClusterError if the other nodes no longer have
-    them. history: the GTIDs that the binary logs of a node with the restored data would have. start_again: starts
-    the node with its current data. check_joined: tells the operator if the node received a full copy instead of
-    only the changes; raises ClusterError if the node assigns other GTIDs than the others.
+    Attributes:
+        preconditions: Returns whether the node can be restored now.
+        remaining_changes: Returns a sentence about the changes that the node will fetch. It raises ClusterError if
+            the other nodes no longer have them.
+        history: Returns the GTIDs that the binary logs of a node with the restored data would have.
+        carry_out: Starts the restored node, and lets it catch up.
+        start_again: Starts the node with its current data.
+        check_joined: Tells the operator if the node received a full copy instead of only the changes. It raises
+            ClusterError if the node assigns different GTIDs than the other nodes.
     """
 
     preconditions: Callable[[Live, str], Preconditions]
@@ -186,12 +229,14 @@ class Operation(Protocol):
 
 @dataclass(frozen=True)
 class Mode:
-    """A replication mode. If a part is None, the mode does not have that command.
+    """A replication mode, with its functions for each command. None means that the mode lacks the command.
 
-    missing_commands: for each command that this mode lacks, the reason and what to do instead. after_outage: the
-    command that lets a node take writes again. peer_port: the port on which the other nodes reach a running
-    server. starts_on_two: whether applications may write when two nodes have the restored data; otherwise, all
-    nodes must have it first.
+    Attributes:
+        missing_commands: For each command that this mode lacks, the reason and what to do instead.
+        after_outage: The command to suggest when no node accepts writes.
+        peer_port: The port on which the other nodes reach a running server.
+        starts_on_two: Whether applications may write as soon as two nodes have restored data. Otherwise, all nodes
+            must have it first.
     """
 
     switchover: Switchover

@@ -1,4 +1,4 @@
-"""All replication modes, and how the commands on a database find the mode's part of their work."""
+"""All replication modes, and the lookup of a mode's functions for a command."""
 
 from collections.abc import Mapping
 from typing import TypeVar
@@ -36,10 +36,10 @@ def required(live: Live, part: Part | None, command: str) -> Part:
 
 
 def hold_of(live: Live, node: str, command: str) -> HoldAndRelease:
-    """Return how a node, which can be a standby, stops and continues to apply changes."""
+    """Return the functions for `hold` and `release` of a node, which may be a standby."""
     return standby.HOLD if node in live.database.standby else required(live, mode_of(live).hold, command)
 
 
 def rejoin_of(live: Live, node: str) -> Rejoin:
-    """Return how a node, which can be a standby, returns to its database."""
+    """Return the functions for `rejoin` of a node, which may be a standby."""
     return standby.REJOIN if node in live.database.standby else required(live, mode_of(live).rejoin, "rejoin")

@@ -9,7 +9,7 @@ from collections.abc import Iterable
 from cluster_cli.contract.host import Host
 from cluster_cli.nodes import ssh
 
-SECONDS = 10  # 1400 connections take one
+SECONDS = 10  # closing 1400 connections takes about one second
 COMMAND = """
 ask() { socat -t 2 stdio /run/haproxy-master.sock; }
 echo show proc | ask | awk '/^#/ {old = /old workers/} old && $2 == "worker" {print $1}' | while read -r worker; do
@@ -20,6 +20,6 @@ done | { echo prompt; cat; echo quit; } | ask
 
 
 def close_old_connections(balancers: Iterable[Host], backend: str, server: str) -> None:
-    """Close the connections of old processes on these nodes to a server of a backend."""
+    """Close the connections that old haproxy processes on these nodes have to a server of a backend."""
     command = COMMAND.replace("BACKEND", backend).replace("SERVER", server)
     ssh.on_all(balancers, lambda host: ssh.run(host, command, timeout=SECONDS))

@@ -30,7 +30,13 @@ from cluster_cli.topology.problems import did_you_mean
 class Request:
     """The requested command.
 
-    yes: do not ask for confirmation. dry: only show the plan. plain: show the progress as lines.
+    Attributes:
+        verb: The name of the command, which is also the name of its module.
+        database: The name of the database, or None if the user gave none.
+        options: The keyword arguments for the command's `make_plan`.
+        yes: Whether to skip the confirmation.
+        dry: Whether to show the plan without carrying it out.
+        plain: Whether to show the progress as plain lines.
     """
 
     verb: str
@@ -43,7 +49,7 @@ class Request:
 
 @dataclass(frozen=True)
 class Result:
-    """The result of a command. seconds: None if only the plan was shown."""
+    """The result of a command. `seconds` is its duration, or None if only the plan was shown."""
 
     database: str
     plan: Plan
@@ -86,7 +92,10 @@ def operate(cluster: Path, request: Request) -> Result:
 
 
 def prepared_plan(live: Live, command: Operation, request: Request) -> Plan:
-    """Return the plan, after what must happen before the nodes can be compared. A dry run only describes that."""
+    """Return the plan. If it needs a preparation step, run that step and plan again.
+
+    A dry run only describes the preparation step.
+    """
     plan = command.make_plan(live, **request.options)
     if plan.first is None:
         return plan
@@ -99,7 +108,7 @@ def prepared_plan(live: Live, command: Operation, request: Request) -> Plan:
 
 @contextmanager
 def locked(live: Live, request: Request, title: str) -> Iterator[Live]:
-    """Hold the cluster's lock, and return the database with the means to change it. This is a recorded run."""
+    """Hold the cluster's lock in a recorded run, and yield a `Live` that can report progress and apply roles."""
     arguments = {"database": live.name, **request.options}
     with (
         recorded(live.workspace, request.verb, [request.verb], arguments=arguments, plain=request.plain) as run,
@@ -109,9 +118,9 @@ def locked(live: Live, request: Request, title: str) -> Iterator[Live]:
 
 
 def refuse_other_stake(plan: Plan, current: Plan, *, yes: bool) -> None:
-    """Raise ClusterError if something else is at stake than the user confirmed.
+    """Raise ClusterError if the current plan has a different risk than the one that the user confirmed.
 
-    yes: nobody was asked, so a plan without a stake may have one now.
+    With `yes`, no confirmation was asked for, so a plan that had no risk before may have one now.
     """
     if current.stake and (current.node, current.stake) != (plan.node, plan.stake) and (plan.stake or not yes):
         why = f"the plan was: {plan.will}; now it is: {current.will}. At stake: {current.stake}"

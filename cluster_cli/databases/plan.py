@@ -10,7 +10,12 @@ from cluster_cli.databases.live import Live
 
 @dataclass(frozen=True)
 class Preparation:
-    """What must happen before the nodes can be compared. will: a description; run: carries it out."""
+    """A step that must run before the nodes can be compared.
+
+    Attributes:
+        will: A description of the step for the user.
+        run: The function that carries the step out.
+    """
 
     will: str
     run: Callable[[Live], None]
@@ -20,9 +25,14 @@ class Preparation:
 class Plan:
     """What a command will do.
 
-    node: the node it concerns. will: what is done, as text. evidence: one line about the state of each node.
-    stake: what may be lost or interrupted; if it is empty, no confirmation is needed. details: more input for
-    `carry_out`. then: the command to run next. first: if set, the plan is only reliable after it.
+    Attributes:
+        node: The node that the command is about.
+        will: A description of what will be done.
+        evidence: One line about the state of each node.
+        stake: A warning about what may be lost or interrupted. If it is empty, no confirmation is needed.
+        details: Further input for `carry_out`.
+        then: The command that the user should run next.
+        first: A preparation step, or None. If there is one, the plan must be made again after it.
     """
 
     node: str
@@ -35,7 +45,10 @@ class Plan:
 
 
 def refused(what: str, why: str, hint: str, evidence: tuple[str, ...] = ()) -> ClusterError:
-    """Return the error for a refused command, which changed nothing. evidence: the state of the nodes."""
+    """Return the error for a refused command, which changed nothing.
+
+    `evidence` has one line about the state of each node. These lines are appended to `why`.
+    """
     lines = "".join(f"\n         {line}" for line in evidence)
     return ClusterError(what, why=why + lines, hint=hint)
 

@@ -1,4 +1,4 @@
-"""Run a question, which is a shell command, on several nodes of a database."""
+"""Run a shell command on several nodes of a database."""
 
 from collections.abc import Sequence
 

@@ -1,4 +1,4 @@
-"""Let a node that was restored from a backup return to its database, while the other nodes stay in use."""
+"""Bring a node that was restored from a backup back into its database, while the other nodes stay in use."""
 
 from cluster_cli.databases.live import Live
 from cluster_cli.databases.modes import mode_of

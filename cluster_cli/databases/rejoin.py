@@ -1,4 +1,4 @@
-"""Return a node to its database, with a copy of the data if its own has diverged."""
+"""Bring a node back into its database. If its data has diverged, replace that with a copy from another node."""
 
 from cluster_cli.databases.live import Live
 from cluster_cli.databases.modes import rejoin_of
@@ -6,7 +6,10 @@ from cluster_cli.databases.plan import Plan, refused
 
 
 def make_plan(live: Live, node: str, clone: bool) -> Plan:
-    """Return the plan: follow, or copy first. Raises ClusterError if the node takes part, or cannot return."""
+    """Return the plan: the node either follows at once, or gets a copy first.
+
+    Raises ClusterError if the node is already a member, or cannot rejoin.
+    """
     comparison = rejoin_of(live, node).compare(live, node)
     if comparison.joined and not clone:
         raise refused(comparison.joined, "there is nothing to do", "see: cluster status", comparison.evidence)

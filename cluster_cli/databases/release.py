@@ -17,6 +17,6 @@ def make_plan(live: Live, node: str) -> Plan:
 
 
 def carry_out(live: Live, plan: Plan) -> None:
-    """Execute the step on the node."""
+    """Let the node apply changes again."""
     hold_of(live, plan.node, "release").step(live, plan.node, "release")
     live.tell("", f"{plan.node} applies changes again")

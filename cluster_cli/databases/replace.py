@@ -50,7 +50,10 @@ def no_answer(answer: Answer) -> str:
 
 
 def refuse_running(live: Live, node: str, others: Sequence[str], lines: tuple[str, ...]) -> None:
-    """Raise ClusterError if other nodes reach a server that is unreachable from here: it would still vote."""
+    """Raise ClusterError if other nodes reach a server that is unreachable from here.
+
+    Such a server could still vote or acknowledge writes after it has been replaced.
+    """
     port = mode_of(live).peer_port
     answers = live.on_all(others, lambda name: live.run(name, PROBE.format(live.address(node), port)))
     reaching = sorted(name for name, answer in answers.items() if answer.rc == 0)

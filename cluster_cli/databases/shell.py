@@ -17,9 +17,9 @@ from cluster_cli.services.database.status import described, question
 
 
 def open_shell(cluster: Path, database: str | None, node: str | None) -> int:
-    """Open the client, and return its exit code. node: None for the one that takes writes.
+    """Open the database client on `node`, by default on the primary. Return the client's exit code.
 
-    Raises ClusterError if there is no such database or node, or if no node takes writes.
+    Raises ClusterError if there is no such database or node, or if no node accepts writes.
     """
     workspace = Workspace.open(cluster)
     options = {"node": workspace.host(node).name} if node else {}

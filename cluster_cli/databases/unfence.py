@@ -21,7 +21,7 @@ def make_plan(live: Live) -> Plan:
 
 
 def carry_out(live: Live, plan: Plan) -> None:
-    """Allow the writes. The configuration files go first. An unreachable node stays fenced."""
+    """Allow the writes. The fence's configuration files are removed first. An unreachable node stays fenced."""
     answering = [node for node in live.nodes if node not in plan.details["silent"]]
     remove_fence(live, answering)
     live.on_all([plan.node] if plan.node else answering, partial(mode_of(live).writes.allow, live))

@@ -41,8 +41,9 @@ def comparable(states: NodeStates, old: str) -> dict[str, NodeState]:
 def promotable(nodes: Mapping[str, NodeState], old: str) -> dict[str, NodeState]:
     """Return those of the comparable nodes that can replace the old primary.
 
-    A node without a source was the primary before, and did not rejoin. It can have transactions that were lost
-    then, and MariaDB has used their sequence numbers again. So it must have everything that the replicas received.
+    A node that follows no node is an earlier primary that did not rejoin. It can have transactions that were lost
+    in that failover, and MariaDB has reused their sequence numbers since. So it only qualifies if it has
+    everything that the replicas received.
     """
     received = [state.latest_position for state in nodes.values() if state.follows == old]
     return {
@@ -53,9 +54,10 @@ def promotable(nodes: Mapping[str, NodeState], old: str) -> dict[str, NodeState]
 
 
 def best_candidate(candidates: Mapping[str, NodeState], order: tuple[str, ...]) -> str:
-    """Return the node that received most; among equals, the one with the fewest changes to apply.
+    """Return the node that received the most changes; among equals, the one with the fewest changes to apply.
 
-    A delayed node is chosen only if all are delayed. The others fetch what only a delayed node has received.
+    A delayed node is chosen only if all are delayed. If a delayed node has received more, the chosen node fetches
+    those changes from it later.
     """
     latest = positions.furthest(state.latest_position for state in candidates.values())
     nodes = [node for node in order if node in candidates]

@@ -1,4 +1,4 @@
-"""Stop and continue to apply changes on a delayed replica."""
+"""Pause and resume the applying of changes on a delayed replica."""
 
 from typing import Any
 
@@ -7,7 +7,7 @@ from cluster_cli.databases.mode import Applying
 from cluster_cli.databases.plan import refuse_unknown, refused
 from cluster_cli.databases.replication import nodes
 
-SECONDS = 1800  # before it applies changes again, the node checks those it received
+SECONDS = 1800  # long, because the node checks all received changes before it resumes
 
 
 def applying(live: Live, node: str) -> Applying:

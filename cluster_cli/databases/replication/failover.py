@@ -1,7 +1,7 @@
-"""Promote a replica after the loss of the primary: the one that received most, when it has applied everything.
+"""After the loss of the primary, promote the replica that received the most changes.
 
-A write is acknowledged when any one replica has received it, even if it has not applied it. So all replicas are
-compared, and the new primary first applies its relay log.
+A write is acknowledged when any one replica has received it, even if that replica has not applied it. So all
+replicas are compared, and the new primary first applies its relay log.
 """
 
 from collections.abc import Mapping, Sequence
@@ -24,7 +24,7 @@ from cluster_cli.services.database.replication_node import NodeState, nodes_with
 from cluster_node.mysql import positions
 
 HALT_SECONDS = 20.0
-APPLY_SECONDS = 86400  # the node itself stops if there is no progress
+APPLY_SECONDS = 86400  # practically no limit, because the step on the node gives up if it makes no progress
 REPORT_SECONDS = 2.0
 REACH_HINT = "make it reachable: cluster up --only database"
 Candidates = Mapping[str, NodeState]
@@ -82,8 +82,12 @@ def refuse_loss(
 ) -> None:
     """Raise ClusterError if writes could be lost without consent.
 
-    unknown: nodes that may have received more. missing: what each node lacks, if no node has all writes. chosen:
-    whether the operator named the new primary.
+    Args:
+        unknown: The nodes that cannot be compared, and so may have received more changes.
+        missing: Only if no node has all writes. Sentences that say what each node lacks.
+        lines: One line about the state of each node.
+        accept_loss: Whether the operator gave --accept-loss.
+        chosen: Whether the operator named the new primary.
     """
     if unknown and not accept_loss:
         what = f"{', '.join(unknown)} might have acknowledged writes that no other node has"
@@ -126,9 +130,10 @@ def stop_replication(live: Live, old: str, candidates: Sequence[str]) -> dict[st
 
 
 def complete_node(live: Live, plan: Plan, received: Mapping[str, str], latest: str) -> str:
-    """Return the node to promote, when it has received all changes up to the latest position.
+    """Return the node to promote, and make sure that it receives all changes up to the position `latest`.
 
-    If another node received more meanwhile, it is promoted instead, unless it is delayed or the operator chose.
+    If another node has received more than the planned one meanwhile, that node is promoted instead. But if that
+    node is delayed, or the operator named the planned one, the planned node fetches the missing changes.
     """
     if not positions.distance(latest, received[plan.node]):
         return plan.node
@@ -141,9 +146,9 @@ def complete_node(live: Live, plan: Plan, received: Mapping[str, str], latest: s
 
 
 def fetch_missing(live: Live, node: str, ahead: str, goal: str) -> None:
-    """Let a node fetch changes that only node `ahead` has.
+    """Let a node fetch changes that only the node `ahead` has.
 
-    goal: the position up to which `ahead` must first apply its own changes; empty if it is not delayed.
+    If `ahead` is delayed, it must first apply its changes up to the position `goal`. Otherwise `goal` is empty.
     """
     if goal:
         live.tell(ahead, f"applying its delayed changes now, so that {node} can fetch them")
@@ -174,7 +179,8 @@ def stop_old_primary(live: Live, old: str) -> str:
 def stop_receiving(live: Live, node: str) -> str:
     """Stop receiving on a node, and return the position up to which it received changes."""
     answer = step(live, node, "stop_receiving", seconds=60)
-    # Without a source, programs of earlier versions return no position, and their `received` is the position.
+    # On a node without a replication source, older versions of the node's program return no `position`, and report
+    # the node's position as `received`.
     return positions.joined((str(answer["received"] or ""), str(answer.get("position", ""))))
 
 

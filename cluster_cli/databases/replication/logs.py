@@ -7,10 +7,11 @@ GTID = re.compile(r"\bGTID (\d+-\d+-\d+)")
 
 
 def first_position(text: str) -> tuple[str, str] | None:
-    """Return (position at the beginning, first transaction); each is empty if it is not in the text.
+    """Return the GTID position at the start of a binary log, and its first transaction.
 
-    Returns None if the text is not from a binary log. text: the first lines. A log that begins without
-    transactions has `Gtid list []` (MariaDB's documentation, GTID_LIST_EVENT).
+    `text` has the first lines of the output of mariadb-binlog. The first transaction is only returned if the
+    position is empty, which the log shows as `Gtid list []` (MariaDB's documentation, GTID_LIST_EVENT). Returns
+    None if the text is not from a binary log.
     """
     listed, first = GTID_LIST.search(text), GTID.search(text)
     if listed is None:

@@ -21,7 +21,7 @@ from cluster_node.mysql import positions
 CATCH_UP_SECONDS = 86400.0
 PERIOD = 1.0
 LOOK_SECONDS = 60.0
-# The first lines of the oldest file, which have its first position and transaction.
+# Prints the first lines of the oldest binary log, which have its start position and its first transaction.
 OLDEST_LOG = (
     f'index=$({MARIADB_COMMAND} -BNe \'SELECT @@log_bin_index\') && cd "$(dirname "$index")" && '
     'mariadb-binlog --no-defaults -- "$(head -n 1 "$index")" 2>/dev/null | head -n 500'
@@ -29,7 +29,10 @@ OLDEST_LOG = (
 
 
 def preconditions(live: Live, node: str) -> Preconditions:
-    """Return whether the node can be restored, which needs a primary. Raises ClusterError if it is on hold."""
+    """Return the preconditions for restoring the node: the database must have a primary.
+
+    Raises ClusterError if the node is on hold.
+    """
     states = node_states(live)
     lines, now, state = evidence(states), primaries(states), states[node]
     if state is not None and state.held:

@@ -19,7 +19,7 @@ MEGA = 1 << 20
 
 
 def compare(live: Live, node: str) -> Comparison:
-    """Return how the node can return to the database. If its server does not run, it has to be started first.
+    """Return how the node can rejoin the database. If its server does not run, it has to be started first.
 
     Raises ClusterError if there is no primary to follow, or if the node does not answer.
     """
@@ -69,7 +69,10 @@ def stake(node: str, state: NodeState, own: str) -> str:
 
 
 def first_start(node: str) -> Preparation:
-    """Return the start of a node's server, which takes no writes. If it fails, the node gets a copy."""
+    """Return the preparation step that starts a node's server read-only.
+
+    If the start fails, the node gets a copy.
+    """
 
     def start(live: Live) -> None:
         try:

@@ -11,8 +11,8 @@ from cluster_cli.databases.replication.nodes import NodeStates, evidence, node_s
 from cluster_cli.services.database.replication_node import TWO_WRITERS_HINT, NodeState, nodes_without_delay
 from cluster_node.mysql import positions
 
-NEAR = 500  # transactions, which take less than a second
-APPLY_SECONDS = 5  # while no node takes writes
+NEAR = 500  # a replica at most this many transactions behind has caught up: it needs less than a second
+APPLY_SECONDS = 5  # the time limit for the new primary to catch up while no node accepts writes
 
 
 def candidates(live: Live, to: str | None) -> Candidates:
@@ -70,7 +70,8 @@ def move(live: Live, old: str | None, new: str) -> None:
 
 def redirect(live: Live, nodes: Sequence[str], old: str, new: str) -> None:
     """Let nodes follow the new primary, and load balancers send writes to it, all at the same time."""
-    balancers = ""  # an entry beside the nodes
+    # an empty name stands for the load balancers, so that they are changed in parallel with the nodes
+    balancers = ""
     live.on_all([balancers, *nodes], lambda node: follow(live, node, new) if node else send_writes(live, new, old))
 
 
@@ -88,7 +89,7 @@ def promote(live: Live, old: str, new: str, last: str) -> None:
             error.hint = "no node takes writes now: run cluster switchover again, or cluster up --only database"
             raise
         step(live, old, "open")
-        raise refused(f"{new} could not take the writes", error.why, f"{old} takes them again") from error
+        raise refused(f"{new} could not take the writes", error.why, f"{old} accepts writes again") from error
 
 
 def follow(live: Live, node: str, primary: str) -> None:

@@ -16,7 +16,7 @@ def check_block(live: Live) -> WriteState:
 
 
 def block(live: Live, _nodes: Sequence[str]) -> None:
-    """Make each node that takes writes read-only. These nodes are looked up again."""
+    """Make each node that accepts writes read-only. The current state decides which ones, not `_nodes`."""
     live.on_all(writers(node_states(live)), lambda node: step(live, node, "close"))
 
 

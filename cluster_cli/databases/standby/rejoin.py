@@ -14,7 +14,7 @@ MEGA = 1 << 20
 
 
 def compare(live: Live, node: str) -> Comparison:
-    """Return the plan, which is always a copy. Raises ClusterError if the standby is on hold."""
+    """Return how a standby rejoins, which is always by a new copy. Raises ClusterError if it is on hold."""
     report, lines = standby_state(live, node)
     if report["held"]:
         hint = f"resume it first: cluster db release {node} {live.name}"

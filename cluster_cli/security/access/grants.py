@@ -1,6 +1,6 @@
-"""The list of issued operator certificates: one JSON object per line in access.jsonl, beside the topology.
+"""The list of issued operator certificates: one JSON object per line in access.jsonl, next to the topology.
 
-It has no secrets. An entry is written before its certificate, so that every certificate is in the list.
+The list has no secrets. An entry is written before its certificate, so that every certificate is in the list.
 """
 
 import json
@@ -27,7 +27,14 @@ STAMP = "%Y%m%dT%H%M%SZ"
 
 @dataclass(frozen=True)
 class Grant:
-    """An issued certificate. key: fingerprint of its key; since, until: ISO 8601, UTC."""
+    """An issued certificate.
+
+    Attributes:
+        key: The fingerprint of the certified key.
+        since: The start of the validity period, in ISO 8601 and UTC.
+        until: The end of the validity period, in the same format.
+        by: The user who issued the certificate.
+    """
 
     id: str
     operator: str
@@ -131,7 +138,7 @@ def append(path: Path, line: str) -> None:
 
 
 def entries_to_revoke(workspace: Workspace, target: str, now: datetime | None = None) -> list[str]:
-    """Return the entries to add to access.revoked. target: a certificate ID, an operator or a node."""
+    """Return the entries to add to `access.revoked`. `target` is a certificate ID, an operator or a node."""
     now = now or datetime.now(UTC)
     revoked, grants = workspace.topology.access.revoked, read(workspace.paths.grants)
     if target in {row.id for row in grants}:
@@ -157,7 +164,7 @@ def entries_to_revoke(workspace: Workspace, target: str, now: datetime | None = 
 
 
 def entries_of_node(workspace: Workspace, name: str) -> list[str]:
-    """Return the certificate ID and the host keys of a node, for example if it was stolen."""
+    """Return the certificate ID and the host keys that must be revoked for a node, for example a stolen one."""
     from cluster_cli.nodes.contact import fingerprints
 
     host = workspace.host(name)

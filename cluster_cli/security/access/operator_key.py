@@ -1,4 +1,4 @@
-"""The SSH key for lab nodes: a secret of the cluster, and a file for ssh."""
+"""The SSH key for lab nodes. It is stored as a secret of the cluster, and copied to a file for ssh."""
 
 from pathlib import Path
 
