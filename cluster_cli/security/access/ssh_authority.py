@@ -39,10 +39,15 @@ TYPES = {"host": SSHCertificateType.HOST, "user": SSHCertificateType.USER}
 
 @dataclass(frozen=True)
 class Terms:
-    """The permissions of a certificate.
+    """What an SSH certificate permits.
 
-    principals: host names and addresses, or the user names for logins. source_addresses: addresses or networks of
-    the client; empty for any. extensions: permissions of a session.
+    Attributes:
+        kind: Whether it is a host certificate or a user certificate.
+        principals: For a host, its names and addresses. For a user, the names under which it may log in.
+        life: The validity period.
+        source_addresses: The addresses or networks from which the client may connect. If it is empty, any address
+            is allowed.
+        extensions: The permissions of a session, for example "permit-pty".
     """
 
     kind: Kind
@@ -52,7 +57,7 @@ class Terms:
     extensions: frozenset[str] = frozenset()
 
     def critical_options(self) -> dict[bytes, bytes]:
-        """Return the options that a server must support, or refuse the certificate."""
+        """Return the critical options. A server that does not support one of them must refuse the certificate."""
         if not self.source_addresses:
             return {}
         return {b"source-address": ",".join(sorted(self.source_addresses)).encode()}
@@ -68,7 +73,7 @@ def host_terms(principals: Iterable[str], days: int) -> Terms:
 
 
 def user_terms(principals: Iterable[str], days: int, source_addresses: Iterable[str] = ()) -> Terms:
-    """Return the terms of a user certificate for these names, valid for `days`, with a terminal."""
+    """Return the terms of a user certificate for these names, valid for `days`. It permits a terminal."""
     return Terms(
         "user",
         frozenset(principals),
@@ -79,7 +84,10 @@ def user_terms(principals: Iterable[str], days: int, source_addresses: Iterable[
 
 
 def operator_terms(principal: str, life: timedelta, *, forwarding: bool) -> Terms:
-    """Return the terms of an operator's certificate, with a terminal. forwarding: whether to allow a jump host."""
+    """Return the terms of an operator's certificate. It permits a terminal.
+
+    With `forwarding`, it also permits port forwarding, which is needed to use a node as a jump host.
+    """
     extensions = {"permit-pty", *(["permit-port-forwarding"] if forwarding else [])}
     return Terms("user", frozenset({principal}), life, extensions=frozenset(extensions))
 
@@ -125,9 +133,7 @@ def is_current(
 ) -> bool:
     """Return whether a certificate has this key, authority and terms, and is not due for renewal.
 
-    It is due in the last third of its lifetime.
-
-    key_id: its required ID; any if empty.
+    Renewal is due in the last third of its lifetime. If `key_id` is given, the certificate must also have that ID.
     """
     try:
         parsed = load_ssh_public_identity(certificate.encode())
@@ -188,9 +194,9 @@ def _public(line: str, key_id: str) -> SSHCertPublicKeyTypes:
 
 
 class SshAuthority:
-    """The SSH authorities of a cluster, for hosts and users, and the operator's key.
+    """The SSH certificate authorities of a cluster, for hosts and for users, and the operator's key.
 
-    dry: create nothing permanently. Missing keys are temporary, so that a plan can be shown.
+    With `dry`, missing keys are generated but not stored, so that a plan can be shown without changing anything.
     """
 
     def __init__(self, secrets: Secrets, cluster: str, *, dry: bool = False) -> None:
@@ -205,7 +211,10 @@ class SshAuthority:
         return [public_line(key, f"{self._cluster} {kind} authority") for key in self._keys(SSH_AUTHORITIES[kind])]
 
     def operator_key(self) -> tuple[str, list[str]]:
-        """Return the operator's private key, and the public keys that nodes accept, with its own first."""
+        """Return the operator's private key, and the public keys that nodes accept.
+
+        The matching one comes first.
+        """
         keys = self._keys(OPERATOR_KEY)
         return keys[0], [public_line(key, f"operator of {self._cluster}") for key in keys]
 

@@ -8,14 +8,18 @@ from tempfile import TemporaryDirectory
 from cluster_cli.base.errors import ClusterError
 
 FINGERPRINT = "SHA256:"
-GENERATED = slice(20, 28)  # the creation time, after the magic number, the format and the version
+# the bytes of the creation time, which follow the magic number, the format and the version
+GENERATED = slice(20, 28)
 
 
 def revocation_list(revoked: Iterable[str], authorities: Iterable[str]) -> bytes:
-    """Return the list that ssh-keygen(1) creates, without its creation time.
+    """Return the revocation list that ssh-keygen(1) creates, with its creation time set to zero.
 
-    revoked: IDs of certificates, which are revoked for all `authorities` (public keys), and fingerprints
-    (SHA256:...) of keys, which are revoked with and without a certificate.
+    Args:
+        revoked: Certificate IDs, and key fingerprints in the format "SHA256:...". A key is revoked both with and
+            without a certificate.
+        authorities: The public keys of the certificate authorities. Each certificate ID is revoked for all of
+            them.
     """
     lines = "".join(f"{'hash' if entry.startswith(FINGERPRINT) else 'id'}: {entry}\n" for entry in sorted(revoked))
     with TemporaryDirectory() as name:

@@ -1,1 +1,1 @@
-"""TLS certificates: of the cluster's authority, of the operator, and of an ACME service."""
+"""TLS certificates: those that the cluster's CA issues, the operator's own files, and those from ACME."""

@@ -16,7 +16,10 @@ COORDINATE_BYTES = 32
 
 
 def account_key(secrets: Secrets, *, dry: bool = False) -> str:
-    """Return the account's key (PEM), and create it if necessary. dry: return a temporary key instead."""
+    """Return the key of the ACME account in PEM format, and create it if necessary.
+
+    With `dry`, a new key is not stored.
+    """
     if dry and ACME_ACCOUNT not in secrets.names():
         return ecdsa_private_key()
     return secrets.ensure(ACME_ACCOUNT, ecdsa_private_key)

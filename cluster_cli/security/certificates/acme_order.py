@@ -25,7 +25,14 @@ USER_AGENT = "cluster"
 
 @dataclass(frozen=True)
 class Service:
-    """An ACME service and the account there. account: its key (PEM); authority: CA file, if not the system's."""
+    """An ACME service, and the cluster's account there.
+
+    Attributes:
+        directory: The URL of the service's ACME directory.
+        account: The account's private key in PEM format.
+        email: The contact address of the account.
+        authority: A file with the CA certificate of the service, or None to use the system's trusted CAs.
+    """
 
     directory: str
     account: str
@@ -61,7 +68,7 @@ def place_order(service: Service, request: bytes) -> str:
     client, account = logged_in_client(service)
     placed_order = client.new_order(request)
     for authorization in placed_order.authorizations:
-        if authorization.body.status.name == "pending":  # the service may still have an earlier proof for a name
+        if authorization.body.status.name == "pending":  # skip names that the service has already validated
             for challenge in authorization.body.challenges:
                 if challenge.chall.typ == "http-01":
                     client.answer_challenge(challenge, challenge.response(account))

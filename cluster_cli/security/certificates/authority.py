@@ -51,7 +51,7 @@ USES = (
 
 @dataclass(frozen=True)
 class Terms:
-    """The content of a certificate. usage: server, client or both."""
+    """What a certificate is issued for. `usage` is "server", "client" or "both", and `life` is its lifetime."""
 
     names: frozenset[str]
     addresses: frozenset[str]
@@ -61,7 +61,7 @@ class Terms:
 
 @dataclass(frozen=True)
 class Scope:
-    """The names and networks that an issuing authority can certify. names include their subdomains."""
+    """The DNS names and networks that an issuing authority may certify. Each name includes its subdomains."""
 
     names: frozenset[str]
     networks: frozenset[str]
@@ -69,7 +69,10 @@ class Scope:
 
 @dataclass(frozen=True)
 class Authority:
-    """A signing key and its certificate chain, with the root last. key: empty while it is offline."""
+    """A signing key and its certificate chain, with the root last.
+
+    `key` is empty while the key is kept offline.
+    """
 
     key: str = field(repr=False)
     chain: tuple[x509.Certificate, ...]
@@ -155,9 +158,11 @@ def ends(issuing: Authority, now: datetime, life: timedelta) -> datetime:
 
 
 def why_renew(chain: str, public: str, issuing: Authority, terms: Terms, now: datetime) -> str:
-    """Return why a certificate (PEM, with its chain) needs renewal; empty if it does not.
+    """Return why a certificate needs renewal, or "" if it does not.
 
-    public: the public key of the key on the node, as PEM.
+    Args:
+        chain: The certificate, followed by its chain, in PEM format.
+        public: The public part of the key that the node has now, in PEM format.
     """
     if not chain.strip():
         return "there is none"
@@ -176,9 +181,10 @@ def why_renew(chain: str, public: str, issuing: Authority, terms: Terms, now: da
 
 
 def why_expiring(contents: Contents, wanted_end: datetime, issuing: Authority, terms: Terms, now: datetime) -> str:
-    """Return why the dates of a certificate require a renewal; empty if they do not.
+    """Return why the dates of a certificate require a renewal, or "" if they do not.
 
-    It is kept if a new certificate would not be valid for longer, because the authority expires.
+    A certificate in the last third of its life is kept if a new one would not last longer, because the issuing
+    authority expires first.
     """
     if abs(contents.ends - wanted_end) > SECOND:
         return "its lifetime changed"
@@ -190,9 +196,9 @@ def why_expiring(contents: Contents, wanted_end: datetime, issuing: Authority, t
 
 
 def why_unusable(issuing: Authority, root: x509.Certificate | None, scope: Scope, now: datetime) -> str:
-    """Return why an issuing authority must be replaced at once; empty if it can be used.
+    """Return why an issuing authority must be replaced at once, or "" if it can be used.
 
-    root: the current root; None if its key is offline.
+    `root` is the certificate of the current root, or None if the root's key is offline.
     """
     if root is not None and issuing.root != root:
         return "another root signed it"
@@ -241,7 +247,7 @@ def is_inside(network: str, other: object) -> bool:
 
 
 def constraints(scope: Scope) -> x509.NameConstraints:
-    """Return the scope as name constraints. Types without a permitted value are excluded."""
+    """Return the scope as name constraints. An IP version without a permitted network is excluded entirely."""
     permitted: list[x509.GeneralName] = [x509.DNSName(name) for name in sorted(scope.names)]
     permitted += [x509.IPAddress(ip_network(text)) for text in sorted(scope.networks)]
     versions = {ip_network(text).version for text in scope.networks}

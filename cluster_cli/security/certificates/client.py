@@ -21,9 +21,9 @@ from cluster_cli.security.certificates.authority import (
 def client_certificate(
     issuing: Authority, cluster: str, subject: str, now: datetime, life: timedelta
 ) -> tuple[ec.EllipticCurvePrivateKey, x509.Certificate]:
-    """Return a new key and its certificate. It names no host, so it cannot be used for a server.
+    """Return a new key and its certificate. The certificate names no host, so it cannot be used for a server.
 
-    subject: who uses it, for people.
+    `subject` becomes its common name. It describes who uses the certificate.
     """
     key = ec.generate_private_key(ec.SECP256R1())
     builder = certificate_builder(

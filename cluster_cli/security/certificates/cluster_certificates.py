@@ -66,7 +66,7 @@ def problems_of_files(workspace: Workspace) -> Iterator[Problem]:
 
 
 def document(workspace: Workspace, inventory: Inventory, answers: Mapping[str, str | None]) -> dict[str, Any]:
-    """Return the document of `cluster certs`. answers: by node; None if it did not answer."""
+    """Return the document of `cluster certs`. `answers` has each node's output, or None if it did not answer."""
     moment = now()
     hosts = inventory.group("certificates")
     return {

@@ -41,7 +41,7 @@ def certificate_from_files(certificate: Path, key: Path, cluster: str) -> Extern
         chain, private = certificate.read_text(encoding="utf-8"), key.read_bytes()
     except (OSError, UnicodeDecodeError) as error:
         why = getattr(error, "strerror", None) or "it is not text"
-        hint = "correct `certificate` and `key` in the topology, or the rights of the files"
+        hint = "correct `certificate` and `key` in the topology, or the permissions of the files"
         raise ClusterError(
             "your own certificate cannot be read", where=str(certificate), why=why, hint=hint
         ) from None
@@ -70,7 +70,7 @@ def acme_secret(name: str) -> str:
 def certificate_problems(
     external: ExternalCertificate, names: tuple[str, ...], now: datetime
 ) -> Iterator[tuple[str, str]]:
-    """Yield each problem of a certificate, with its solution. names: the names that clients use."""
+    """Yield each problem of a certificate, with its solution. `names` are the host names that clients use."""
     certificate, *above = read_chain(external.chain)
     contents = describe(certificate)
     if not is_key_of(external.public, certificate):
@@ -87,7 +87,7 @@ def certificate_problems(
         yield what, "correct `names`, or get a certificate for all of them from its issuer"
     if not is_ordered(certificate, *above):
         what = "the chain is not in order: each certificate must be followed by the one that signed it"
-        yield what, "reorder the certificates in the file; the one of the server is first"
+        yield what, "reorder the certificates in the file; the server's certificate comes first"
 
 
 def is_ordered(*chain: x509.Certificate) -> bool:

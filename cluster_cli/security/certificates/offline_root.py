@@ -1,4 +1,4 @@
-"""The offline key of the root: a file in ansible-vault's format, with its own passphrase."""
+"""Keep the root CA's key offline, in a file in ansible-vault's format that has its own passphrase."""
 
 from pathlib import Path
 
@@ -31,7 +31,10 @@ def write(file: Path, content: bytes) -> None:
 
 
 def bring_online(authority: TlsAuthority, file: Path, passphrase: str) -> None:
-    """Add the root's key to the secrets. Raises ClusterError if the passphrase or the cluster is wrong."""
+    """Add the root's key to the secrets.
+
+    Raises ClusterError if the passphrase is wrong, or if the file belongs to another cluster.
+    """
     authority.add_root_key(read(file, passphrase), str(file))
 
 

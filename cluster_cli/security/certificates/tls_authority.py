@@ -27,10 +27,12 @@ Values = Mapping[str, str]
 
 @dataclass(frozen=True)
 class TlsAuthority:
-    """The TLS authority of a cluster.
+    """The TLS certificate authority of a cluster.
 
-    scope: the names and networks that it must be able to certify. dry: create nothing permanently. Missing keys
-    are temporary, so that a plan can be shown.
+    Attributes:
+        scope: The names and networks that the authority must be able to certify.
+        dry: Whether missing keys are generated but not stored, so that a plan can be shown without changing
+            anything.
     """
 
     secrets: Secrets
@@ -73,9 +75,9 @@ class TlsAuthority:
         return f"the issuing CA expires on {describe(issuing.certificate).ends:%Y-%m-%d}; {hint}"
 
     def root_warning(self) -> str:
-        """Return a warning with the next step in the last two years of the root; empty before.
+        """Return a warning with instructions if the root certificate expires within two years, and "" otherwise.
 
-        A new root is not created by itself before the old one expires, because clients must trust it first.
+        A new root is not created automatically before the old one expires, because clients must trust it first.
         """
         issuing = self._read(self._values(), TLS_ISSUING)
         if issuing is None or now() < (expires := issuing.root.not_valid_after_utc) - ISSUING_LIFE:

@@ -1,4 +1,4 @@
-"""Find the secrets that services declare by their names."""
+"""Look up the declarations of secrets by name. Services declare the secrets that they need."""
 
 import re
 from dataclasses import replace
@@ -9,6 +9,7 @@ from cluster_cli.security.secrets.store import Secrets
 from cluster_cli.services import SERVICES
 from cluster_cli.topology.model import Topology
 
+# A declared name can contain these placeholders. Each has the regular expression for its values.
 FORMS = {
     "<node>": "[a-z0-9.-]+",
     "<database>": "[a-z0-9-]+",
@@ -31,7 +32,7 @@ def declaration_of(name: str) -> SecretDeclaration | None:
 
 
 def pattern(name: str) -> str:
-    """Return the regular expression for the names of a family of secrets."""
+    """Return the regular expression for a declared name, which may contain placeholders such as <node>."""
     expression = re.escape(name)
     for word, form in FORMS.items():
         expression = expression.replace(re.escape(word), f"(?P{word}{form})")
@@ -52,9 +53,10 @@ def needed_secrets(topology: Topology) -> tuple[SecretDeclaration, ...]:
 
 
 def value_of(secrets: Secrets, name: str, *, dry: bool = False) -> Secret:
-    """Return a secret, and create it if a service declares it. dry: return a temporary value instead.
+    """Return a secret. If it is missing and a service declares it, create it.
 
-    Raises ClusterError if it does not exist and no service declares it.
+    With `dry`, a new value is not stored. Raises ClusterError if the secret does not exist and no service declares
+    it.
     """
     declared = declaration_of(name)
     if declared is None:

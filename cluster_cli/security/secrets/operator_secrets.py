@@ -36,7 +36,10 @@ def refuse_missing_secrets(workspace: Workspace) -> None:
 
 
 def secret_problems(topology: Topology, entries: Mapping[str, Secret], edit: str) -> Iterator[Problem]:
-    """Yield the missing and invalid secrets that the topology names. edit: the command to edit the secrets."""
+    """Yield a problem for each missing or invalid secret that the topology refers to.
+
+    `edit` is the command with which the user edits the secrets. It is shown in the hints.
+    """
     for path, name in secret_references(topology):
         value = entries[name].value.strip() if name in entries else None
         if not value:

@@ -1,4 +1,4 @@
-"""Variables of the user's playbooks: those with names that roles of the cluster have, and encrypted ones."""
+"""Check the variables of the user's playbooks: refuse names that the cluster's roles use, and find secrets."""
 
 import re
 from collections.abc import Iterator, Mapping
@@ -78,7 +78,7 @@ def decrypted_file(path: Path, cluster: str) -> bytes:
 
 
 def decrypted(sealed: bytes, path: Path, cluster: str) -> bytes:
-    """Return a decrypted text. Raises ClusterError if it does not have the key of the cluster's secrets."""
+    """Return a decrypted text. Raises ClusterError if it was not encrypted with the cluster's vault key."""
     key = VaultKey.of(cluster)
     try:
         return Vault(key).decrypt(sealed, path)
@@ -86,7 +86,7 @@ def decrypted(sealed: bytes, path: Path, cluster: str) -> bytes:
         raise ClusterError(
             "a file of your playbooks cannot be decrypted",
             where=str(path),
-            why=f"it must have the key of the cluster's secrets: {error.why or error.what}",
+            why=f"it must be encrypted with the key of the cluster's secrets: {error.why or error.what}",
             hint=f"ansible-vault rekey --new-vault-password-file {key.path} {path}",
             code=Exit.USAGE,
         ) from None

@@ -28,7 +28,7 @@ E = TypeVar("E", bound=Event)
 
 
 class Redactor:
-    """Replaces secrets with `[secret NAME]`. secrets: the secret texts by name."""
+    """Replaces secrets with `[secret NAME]`. It is created with the texts of each secret, by name."""
 
     def __init__(self, secrets: Mapping[str, Iterable[str]] | None = None) -> None:
         self._names: dict[str, str] = {}

@@ -1,8 +1,8 @@
-"""Replace the key of the secrets file, so that the secrets can be decrypted at any time.
+"""Replace the key of the secrets file in such a way that the secrets can be decrypted after any interruption.
 
-The new key is stored beside the old one before the secrets are encrypted with it. It replaces the old key when the
-file could be decrypted. Until then, readers try both keys. The old key is kept: other files, such as the key of a
-certificate, may be encrypted with it.
+The new key is stored in a second file before the secrets are encrypted with it. It replaces the old key once the
+secrets were successfully decrypted with it. Until then, readers try both keys. The old key is kept, because other
+files, such as the key of a certificate, may be encrypted with it.
 """
 
 from pathlib import Path
@@ -79,7 +79,7 @@ def reencrypt(secrets: Secrets, key: VaultKey, sealed: bytes) -> None:
 
 
 def install_new_key(key: VaultKey) -> Path:
-    """Replace the old key with the new one, and keep the old one beside it."""
+    """Replace the old key with the new one, and keep the old one in a file in the same directory."""
     path = key.successor.path.with_name(key.successor.path.name.removesuffix(".new"))
     if path.exists():
         key.keep_old(path.read_bytes().strip())

@@ -10,11 +10,16 @@ STEPS: tuple[Step, ...] = ("accept", "use", "drop")
 
 
 class Secret(BaseModel):
-    """A value with its number, which starts at 1 and increases with each rotation, and its creation time.
+    """The value of a secret, and the state of its rotation.
 
-    step: the state of a rotation. accept: `other` is the new value, which is also accepted. use: `other` is the
-    old value, which is still accepted. drop: `other` is no longer accepted, and is kept until no node has it.
-    None: no rotation. made: ISO 8601; empty if unknown.
+    Attributes:
+        value: The value to use.
+        made: The time at which the value was created, in ISO 8601, or "" if it is unknown.
+        number: The version of the value. It starts at 1 and increases with each rotation.
+        step: The current step of a rotation, or None if there is no rotation.
+        other: The second value during a rotation. In step "accept", it is the new value, which is accepted but not
+            used yet. In step "use", it is the old value, which is still accepted. In step "drop", it is the old
+            value, which is no longer accepted but is kept until no node has it.
     """
 
     model_config = ConfigDict(extra="forbid", frozen=True, strict=True, hide_input_in_errors=True)
@@ -37,7 +42,7 @@ class Secret(BaseModel):
         return tuple(filter(None, (self.value, self.other)))
 
     def after(self, fresh: str, now: datetime) -> "Secret":
-        """Return the secret after the next step of a rotation. fresh: the new value for the first step."""
+        """Return the secret after the next step of a rotation. `fresh` is the new value if the rotation starts."""
         moment = now.isoformat(timespec="seconds")
         if self.step is None:
             return self.model_copy(update={"step": "accept", "other": fresh})

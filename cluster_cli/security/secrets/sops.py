@@ -9,7 +9,7 @@ from pathlib import Path
 from cluster_cli.base.errors import ClusterError
 
 SUFFIX = ".sops.yml"
-SECONDS = 120  # a key service may wait for a person
+SECONDS = 120  # long, because a key service may wait for a confirmation by the user
 YAML_BOTH_WAYS = ("--input-type", "yaml", "--output-type", "yaml")
 
 

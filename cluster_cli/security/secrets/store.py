@@ -1,4 +1,4 @@
-"""The secrets of a cluster, created as necessary and stored encrypted beside the topology."""
+"""The secrets of a cluster. They are created as necessary, and stored encrypted in the topology's directory."""
 
 import os
 from collections.abc import Callable, Iterator, Mapping
@@ -38,7 +38,7 @@ class Seal(Protocol):
         """Return the command to edit the file `path`."""
 
     def texts(self) -> tuple[str, ...]:
-        """Return its keys, which must stay secret."""
+        """Return the encryption keys, so that they can be redacted from all output."""
 
 
 @dataclass(frozen=True)
@@ -113,7 +113,11 @@ class Secrets:
             return made | current
 
     def update(self, change: Callable[[Mapping[str, str]], Mapping[str, str | None]]) -> None:
-        """Store the values that `change` returns for the existing ones, under the lock. None removes a secret."""
+        """Change secrets under the lock.
+
+        `change` is called with the current values by name, and returns the values to store. A value of None
+        removes that secret.
+        """
         moment = datetime.now(UTC).isoformat(timespec="seconds")
         with self.locked():
             current = self.entries()
@@ -126,7 +130,7 @@ class Secrets:
             )
 
     def advance(self, name: str, make: Callable[[], str]) -> Secret:
-        """Execute the next step of a secret's rotation. make: returns the new value for the first step."""
+        """Advance a secret's rotation to its next step. `make` returns the new value if the rotation starts."""
         fresh = make()
         with self.locked():
             current = self.entries()
