@@ -19,7 +19,7 @@ WITH_NODES = (
         "{{ __access_observe }}\n",
         "{{ __access_observe }}, {{ __access_operate }}\n",
         "molecule default",
-        "test_every_operator_has_the_rights_of_the_role",
+        "test_operators_have_the_permissions_of_their_role",
     ),
     Defect(
         "The firewall drops packets to ports that are not declared.",

@@ -17,13 +17,13 @@ from cluster_cli.contract.connection import SSH_PORT
 from cluster_cli.nodes.collect import Program, collect
 
 SOURCE = Path(client_on_node.__file__).read_text()
-PATIENCE = 4.0  # seconds until a correct cluster answers
-AT_ONCE = 0.01  # seconds
+PATIENCE = 4.0  # seconds within which a healthy cluster answers
+AT_ONCE = 0.01  # seconds to wait if only the TLS handshake matters
 
 
 @dataclass(frozen=True)
 class Answer:
-    """An HTTP response. server: the node that created it according to its header, or ''."""
+    """An HTTP response. `server` is the node that its X-Served-By header names, or "" without that header."""
 
     status: int
     headers: Message
@@ -63,9 +63,9 @@ def has_route(address: str) -> bool:
 
 
 def send(node: Any, request: Request) -> Response:
-    """Send a request about a node: from this machine, or from the node if this machine cannot reach it.
+    """Send a request to a service of a node, and return the response. Raises OSError if there is none.
 
-    Raises OSError if there is no response.
+    The request is sent from this machine, or from the node itself if this machine cannot reach it.
     """
     if reaches(node):
         return client_on_node.send(request)
@@ -109,5 +109,5 @@ def stays_open(
 
 
 def application_fault(status: int) -> str:
-    """Describe an application by the status of a proxy's answer."""
+    """Return what is wrong with an application, from the HTTP status that its proxy returned."""
     return "does not answer: install or start it" if status in (502, 503, 504) else f"answers with status {status}"

@@ -1,4 +1,4 @@
-"""A request of a client. It also runs on nodes, because the control machine may not reach their addresses."""
+"""Send one request as a client. This file also runs on nodes that the control machine cannot reach directly."""
 
 import base64
 import http.client
@@ -16,9 +16,12 @@ SECONDS = 3.0
 class Request:
     """A request over a new connection.
 
-    path: of a page, empty to only connect; seconds: how long to wait whether the connection stays open; chain:
-    trusted certificates, empty for plain text; name: expected name of the server, empty for its address; proxied:
-    whether to use the PROXY protocol.
+    Attributes:
+        path: The path of the page to request, or "" to connect without sending a request.
+        seconds: Only without a path. How long to wait for the server to close the connection.
+        chain: The trusted certificates in PEM format, or "" for a connection without TLS.
+        name: The expected name in the server's certificate, or "" to expect its address.
+        proxied: Whether to use the PROXY protocol.
     """
 
     address: str
@@ -33,7 +36,12 @@ class Request:
 
 @dataclass(frozen=True)
 class Response:
-    """The response to a request. certificate: of the server, as Base64; is_open: whether it stays connected."""
+    """The response to a request.
+
+    Attributes:
+        certificate: The server's certificate in Base64, or "" without TLS.
+        is_open: Whether the server kept the connection open.
+    """
 
     certificate: str = ""
     is_open: bool = True

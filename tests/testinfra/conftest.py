@@ -4,16 +4,15 @@
 verify` passes the cluster as `config.cluster_workspace`. Other callers set the
 environment variable CLUSTER_TOPOLOGY.
 
-Slow steps run before the tests, on all nodes at the same time. A module
-declares them:
+Slow steps run before the tests, on all nodes at the same time. A module declares them in two dictionaries:
 
-COLLECT  name -> question for the node: a shell command, a Python program, a
-         question about units or files, or a function of the node that returns
-         one. All questions run as root in one SSH connection for each node.
-ASK      name -> function of the node, which runs on the control machine. It runs
-         once for all modules that declare it.
+COLLECT  Maps a name to a "question" for the node. A question is a shell command, a Python program, a query
+         from units.py or files.py, or a function that takes the node and returns one of these. All questions
+         run as root, in one SSH connection for each node.
+ASK      Maps a name to a function that takes the node and runs on the control machine. If several modules
+         declare the same function, it runs only once.
 
-The tests read the results from the fixtures `observed` and `asked`.
+The tests read the results of COLLECT from the fixture `observed`, and those of ASK from `asked`.
 """
 
 import os
@@ -41,7 +40,7 @@ from cluster_cli.topology.fields import host_port
 HERE = Path(__file__).parent
 AT_ONCE = 16
 Call = tuple[Callable[[Host], object], str]  # a function, and the name of a node
-FENCE = "fence/mark"  # question for every database node if a test uses `fences`
+FENCE = "fence/mark"  # the name of a question that each database node gets if a test uses the fixture `fences`
 
 
 def pytest_configure(config: pytest.Config) -> None:
@@ -132,7 +131,7 @@ def databases(pytestconfig: pytest.Config) -> Mapping[str, Database]:
 
 @pytest.fixture(scope="session")
 def fences(pytestconfig: pytest.Config, databases: Mapping[str, Database]) -> Mapping[str, tuple[str, ...]]:
-    """Return the fenced databases (`cluster db fence`), each with the nodes that know of the fence."""
+    """Return the databases whose writes `cluster db fence` has blocked, each with its nodes that have the fence."""
     found = pytestconfig.cluster_observed  # type: ignore[attr-defined]
     marked = {
         name: tuple(node for node in each.nodes if FENCE in found.get(node, {}) and found[node][FENCE].rc == 0)
@@ -189,7 +188,7 @@ def asked(request: pytest.FixtureRequest, node: Host) -> Mapping[str, object]:
 
 @pytest.fixture
 def host(node: Host) -> TestinfraHost:
-    """Return the node as a testinfra host, with root rights and the SSH connection of Ansible."""
+    """Return the node as a testinfra host that runs commands as root, with Ansible's SSH settings."""
     words = argv(node)
     options = [f"-o {words[i + 1]}" for i, word in enumerate(words) if word == "-o"]
     return testinfra.get_host(

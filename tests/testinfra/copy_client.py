@@ -1,8 +1,9 @@
-"""A client of the servers that send files and copies to backup nodes."""
+"""A client of the services that send files and database backups to the backup nodes."""
 
 from cluster_cli.nodes.collect import Program
 
-# Prints the result without and with the node's certificate: an HTTP status, refused, or silent after a timeout.
+# Sends one request without the node's certificate and one with it. For each, it prints the HTTP status, "refused",
+# or "silent" after a timeout.
 REQUESTS = """
 import http.client, json, ssl, sys
 settings = json.load(open(sys.argv[1]))

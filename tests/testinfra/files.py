@@ -1,4 +1,4 @@
-"""Questions about the content and the access rights of files, answered for all files of a node together."""
+"""Questions about the content and the permissions of files. One program answers them for all files of a node."""
 
 import json
 from collections.abc import Iterable
@@ -39,7 +39,7 @@ def program(questions: Iterable[Files]) -> Program:
 
 
 def outcome(question: Files, answer: Outcome) -> Outcome:
-    """Return the outcome of one question. answer: of the program."""
+    """Return the outcome of one question, taken from `answer`, the outcome of the program on the node."""
     if answer.rc != 0:
         return answer
     known = json.loads(answer.stdout)[question.about]

@@ -1,4 +1,4 @@
-"""Print the content and the access rights of files as JSON. Runs on the nodes, once for all files."""
+"""Print the content and the permissions of files as JSON. It runs once on each node, for all files."""
 
 import grp
 import json

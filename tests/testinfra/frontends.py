@@ -17,18 +17,21 @@ from cluster_cli.security.secrets.store import Secrets
 
 Report = Callable[[str, object], None]  # pytest's record_property
 NO_SERVER = 503  # haproxy answers this if all servers are down, which another test reports
-LIMIT = 100  # requests; the tests send fewer
-HELD = 7.0  # longer than a load balancer delays a connection (roles/haproxy: __haproxy_wait_seconds)
+LIMIT = 100  # frontends with a rate limit below this many requests are skipped, because the tests could hit it
+HELD = 7.0  # seconds; longer than a load balancer queues a connection (roles/haproxy: __haproxy_wait_seconds)
 
 
 def patience(backend: dict[str, Any]) -> float:
-    """Return after how many seconds an open connection must have a server. Database servers send data at once."""
+    """Return how many seconds a connection must stay open to show that it has reached a server.
+
+    The long wait for database backends rarely takes that long, because a database server sends data at once.
+    """
     return HELD if backend.get("one_at_a_time") else 0.5
 
 
 @dataclass(frozen=True)
 class Endpoint:
-    """A frontend of a node that leads to a backend."""
+    """A frontend on a node, with the backend to which it forwards requests."""
 
     node: Any
     name: str
@@ -81,11 +84,16 @@ def endpoints(node: Any, engine: str, mode: str) -> Iterator[Endpoint]:
 
 
 def can_be_used(frontend: dict[str, Any], endpoint: Endpoint) -> bool:
-    """Return whether these tests can use a frontend: not for gRPC, with a low limit, or a route for its page."""
+    """Return whether these tests can use a frontend.
+
+    They cannot if it is for gRPC or a cache, if it has a low rate limit, or if a route sends the test page to
+    another backend.
+    """
     everyone = [path["path"] for host in frontend.get("hosts", ()) if not host["names"] for path in host["paths"]]
     elsewhere = any(f"{endpoint.path}/".startswith(f"{path.rstrip('/')}/") for path in everyone)
     limited = frontend.get("limit", {}).get("requests", LIMIT) < LIMIT
-    of_cache = "option tcp-check" in endpoint.backend.get("config", "")  # the tests of role redis use it
+    # the tests of the role redis cover such a frontend
+    of_cache = "option tcp-check" in endpoint.backend.get("config", "")
     return not (elsewhere or limited or of_cache or endpoint.backend.get("protocol") == "grpc")
 
 
@@ -102,9 +110,10 @@ def active(backend: dict[str, Any]) -> list[dict[str, Any]]:
 
 
 def servers_seen(endpoint: Endpoint) -> set[str]:
-    """Return the servers that answer. Every active server gets at least two turns.
+    """Return the servers that answer. Enough requests are sent to reach every active server twice.
 
-    Requests continue for some seconds, because a server returns only after two successful health checks.
+    If servers are missing, requests continue for a few seconds, because a server that was down is only used again
+    after two successful health checks.
     """
     expected = len(active(endpoint.backend))
     turns = 2 * sum(server.get("weight", 1) for server in active(endpoint.backend))
@@ -127,7 +136,8 @@ def http_frontends_reach_their_servers(
 ) -> None:
     """Check that every HTTP frontend answers, and that round-robin backends use all their servers.
 
-    applications: backends with applications of the user. Their faults are reported, and the test passes.
+    `applications` names the backends that lead to the user's applications. Their faults are reported as notes, and
+    do not fail the test.
     """
     for endpoint in endpoints(node, engine, "http"):
         if endpoint.backend["name"] in applications:
@@ -147,9 +157,12 @@ def http_frontends_reach_their_servers(
 def tcp_frontends_reach_a_server(
     node: Any, engine: str, applications: Container[str], report: Report, shut: Container[str] = ()
 ) -> None:
-    """Check that every TCP frontend has a server, except those in `shut`, whose database is fenced.
+    """Check that every TCP frontend reaches a server.
 
-    applications: as for HTTP. An application may close a connection at once, so this is only reported.
+    Args:
+        applications: The backends that lead to the user's applications. An application may close a connection at
+            once, so that is only reported as a note.
+        shut: The backends of fenced databases. Their frontends must not reach a server.
     """
     for endpoint in endpoints(node, engine, "tcp"):
         is_open = client.stays_open(
@@ -161,14 +174,14 @@ def tcp_frontends_reach_a_server(
             proxied=endpoint.proxied,
         )
         if endpoint.backend["name"] in shut:
-            assert not is_open, f"{endpoint.name} leads to a fenced database"
+            assert not is_open, f"{endpoint.name} accepts connections although its database is fenced"
         elif endpoint.backend["name"] in applications:
             if not is_open:
                 report(
                     "note", f"backend {endpoint.backend['name']}: the application closes connections or is missing"
                 )
         else:
-            assert is_open, f"{endpoint.name} closes at once: no server is up"
+            assert is_open, f"{endpoint.name} closes connections at once: no server is up"
 
 
 def clients_stick(node: Any, engine: str, applications: Container[str]) -> None:
@@ -215,5 +228,5 @@ def statistics(node: Any, engine: str, path: str) -> tuple[int, int]:
 def statistics_need_the_password(answers: tuple[int, int]) -> None:
     """Check the answers of `statistics`. Skip the test if this machine has no access."""
     if answers in ((0, 0), (403, 403)):
-        pytest.skip("this machine is not among those that may read the statistics")
+        pytest.skip("this machine is not allowed to read the statistics")
     assert answers == (401, 200)

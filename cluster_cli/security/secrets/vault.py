@@ -21,7 +21,12 @@ MISSING = "the key of the secrets is missing"
 
 @dataclass(frozen=True)
 class VaultKey:
-    """The file of the key. is_managed: whether the cluster creates it and checks its permissions."""
+    """The file with the vault key, which encrypts the secrets.
+
+    Attributes:
+        is_managed: Whether `cluster` creates the file and checks its permissions. It is false for a file that
+            CLUSTER_VAULT_KEY_FILE names.
+    """
 
     path: Path
     is_managed: bool
@@ -35,7 +40,7 @@ class VaultKey:
 
     @property
     def successor(self) -> "VaultKey":
-        """Return the new key during a replacement of the key."""
+        """Return the file that holds the new key while the key is being replaced."""
         real = Path(os.path.realpath(self.path))
         return VaultKey(real.with_name(f"{real.name}.new"), is_managed=True)
 
@@ -47,7 +52,7 @@ class VaultKey:
         return tuple(VaultKey(path, is_managed=True) for path in sorted(found, reverse=True))
 
     def keep_old(self, text: bytes) -> None:
-        """Store a replaced key beside this one, unless it is already there."""
+        """Store a replaced key in a file next to this one, unless it is already stored."""
         if text not in [each.existing(each.path) for each in self.old]:
             real = Path(os.path.realpath(self.path))
             replace(real.with_name(f"{real.name}.old-{datetime.now(UTC):%Y%m%dT%H%M%S.%fZ}"), text + b"\n")
@@ -195,7 +200,7 @@ def opens(sealed: bytes, key: bytes) -> bool:
 
 
 def encrypt(plain: bytes, key: bytes) -> bytes:
-    """Return the text in ansible-vault's format. Ansible is imported here because that takes half a second."""
+    """Return the text encrypted in ansible-vault's format. Ansible is imported late, because that is slow."""
     from ansible.parsing.vault import VaultLib, VaultSecret
 
     return bytes(VaultLib().encrypt(plain, secret=VaultSecret(key)))

@@ -1,4 +1,4 @@
-"""Tests of operator accounts: logins, rights by role, and refused certificates."""
+"""Tests of operator accounts: logins, permissions by role, and refused certificates."""
 
 import shlex
 from datetime import timedelta
@@ -30,7 +30,7 @@ def operator_by_role(node):
 
 
 def rights(node):
-    """Return the command that prints the rights of one operator for each role."""
+    """Return the command that prints which sudo commands one operator of each role may run."""
     lines = (
         f"echo {role} $(runuser -u {shlex.quote(name)} -- sh -c {shlex.quote(TRY)})"
         for role, name in operator_by_role(node).items()
@@ -50,7 +50,7 @@ COLLECT = {
 
 
 def log_in_as_operator(node):
-    """Log in as one operator, whom the name of the node selects. Return None if there are no operators."""
+    """Log in as one operator, chosen by a hash of the node's name. Return None if there are no operators."""
     people = sorted(operator_by_role(node).values())
     name = people[crc32(node.name.encode()) % len(people)] if people else ""
     return log_in(node, name, [UserCertificate(f"operator-{name}")]) if people else None
@@ -91,7 +91,7 @@ def test_operators_can_log_in(asked):
         assert asked["login"].output == "in\n", asked["login"].errors
 
 
-def test_every_operator_has_the_rights_of_the_role(node, observed):
+def test_operators_have_the_permissions_of_their_role(node, observed):
     found = dict(line.split(" ", 1) for line in observed["rights"].stdout.splitlines())
     assert found == {role: RIGHTS[role] for role in operator_by_role(node)}
 

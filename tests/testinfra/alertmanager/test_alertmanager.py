@@ -25,7 +25,7 @@ def test_clients_without_a_certificate_are_refused(observed):
     assert metrics_client.anonymous_result(observed["status"]) == "refused"
 
 
-def test_configuration_passes_the_checker_and_is_in_use(node, observed):
+def test_configuration_is_valid_and_in_use(node, observed):
     assert observed["config"].rc == 0, observed["config"].stderr
     used = json.loads("".join(metrics_client.lines(observed["status"])))["config"]["original"]
     for receiver in node.vars["alertmanager_receivers"]:

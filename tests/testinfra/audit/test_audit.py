@@ -31,7 +31,7 @@ COLLECT = {
 }
 
 
-def test_it_runs_with_a_configuration_that_passes(observed):
+def test_rsyslog_runs_with_a_valid_configuration(observed):
     assert observed["service"].stdout.split()[0] == "active"
     assert observed["config"].rc == 0, observed["config"].stderr
 
@@ -61,7 +61,7 @@ def test_collectors_accept_only_nodes_of_the_cluster(node, observed, certificate
 
 def test_commands_run_as_root_are_recorded(observed):
     if observed["kernel"].stdout == "container\n":
-        pytest.skip("the kernel's audit is not for containers: no auditd here")
+        pytest.skip("auditd cannot run in a container")
     assert "enabled 1" in observed["kernel"].stdout or "enabled 2" in observed["kernel"].stdout
     for key in ("people-as-root", "accounts", "ssh", "cluster", "audit", "time", "modules"):
         assert f"key={key}" in observed["rules"].stdout or f"-k {key}" in observed["rules"].stdout, key

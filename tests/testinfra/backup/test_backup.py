@@ -30,7 +30,7 @@ def test_every_backup_has_its_timer(node, observed):
     assert observed["boot"].stdout.strip() == "enabled"
 
 
-def test_scratch_server_runs_only_during_a_proof(observed):
+def test_database_server_does_not_start_by_itself(observed):
     assert set(observed["masked"].stdout.split()) == {"masked"}
 
 
@@ -51,13 +51,13 @@ def test_database_nodes_answer_the_backup_node(node, observed):
         found = seen[database["name"]]
         assert found["silent"] == []
         assert any(state["fit"] for state in found["nodes"].values()), (
-            f"no node of {database['name']} can give a copy"
+            f"no node of {database['name']} can provide a backup"
         )
         assert all(state["position"] for state in found["nodes"].values())
 
 
-def test_last_proven_restore_succeeded(observed):
-    """Failed backups are not checked here: they are repeated soon, and `cluster status` reports them."""
+def test_last_restore_test_succeeded(observed):
+    """Only restore tests are checked. Failed backups are repeated soon, and `cluster status` reports them."""
     state = json.loads(observed["list"].stdout)["databases"]
     failed = {name: kinds["proof"]["bad"] for name, kinds in state.items() if kinds.get("proof", {}).get("bad")}
     assert failed == {}

@@ -38,4 +38,4 @@ def test_only_backup_nodes_get_data(observed):
 def test_no_restore_is_unfinished(observed):
     found = [json.loads(line) for line in observed["exchange"].stdout.splitlines()]
     assert found
-    assert not any(each["coming"] for each in found), "a restore is under way, or stopped before its end"
+    assert not any(each["coming"] for each in found), "a restore is running, or was interrupted"

@@ -1,4 +1,4 @@
-"""Tests of the server that sends copies of a database to backup nodes."""
+"""Tests of the service that sends backups of a database to the backup nodes."""
 
 import json
 

@@ -89,7 +89,9 @@ def test_packages_are_installed(node, observed):
 
 def test_no_package_is_half_installed(observed):
     assert observed["unfinished"].stdout.strip() == ""
-    assert "exit 101" not in observed["start ban"].stdout, "a killed run left a ban on starting services"
+    assert "exit 101" not in observed["start ban"].stdout, (
+        "an interrupted run left /usr/sbin/policy-rc.d, which prevents packages from starting services"
+    )
 
 
 def test_timezone_is_set(node, observed):

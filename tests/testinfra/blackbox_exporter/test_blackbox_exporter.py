@@ -1,4 +1,4 @@
-"""Tests of the blackbox exporter, which sends the requests of clients for the local Prometheus."""
+"""Tests of the blackbox exporter, with which the local Prometheus probes the frontends like a client."""
 
 import json
 import socket
@@ -8,7 +8,7 @@ import units
 
 from cluster_cli.nodes.collect import Program
 
-# Arguments: TARGETS PORT. Repeats failed probes for some seconds, because a virtual IP may just have moved.
+# Arguments: TARGETS PORT. Repeats failed probes for up to 10 seconds, because a virtual IP may just have moved.
 PROBES = """
 import json, sys, time, urllib.parse, urllib.request
 opener = urllib.request.build_opener(urllib.request.ProxyHandler({}))
@@ -69,14 +69,17 @@ def test_requests_from_other_machines_are_refused(asked):
 
 
 def test_clients_get_answers_from_all_frontends(node, observed, applications):
-    """Frontends of missing applications are ignored. The tests of the load balancers report them."""
+    """Frontends of the user's applications, which may not be installed yet, are ignored.
+
+    The tests of the load balancers report them.
+    """
     assert observed["seen"].rc == 0, observed["seen"].stderr[-1000:]
     foreign = {each["params"]["module"] for each in targets(node) if each["labels"].get("proxy") in applications}
     seen = [line for line in observed["seen"].stdout.splitlines() if line.split()[0] not in foreign]
     assert seen == [f"{name} succeeds" for name, _ in probes(node) if name not in foreign]
 
 
-def test_service_can_only_probe(observed):
+def test_service_has_no_capabilities(observed):
     rows = dict(row.split(":\t") for row in observed["capabilities"].stdout.splitlines())
     assert int(rows["CapPrm"], 16) == int(rows["CapEff"], 16) == 0
 

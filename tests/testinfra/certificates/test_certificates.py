@@ -1,4 +1,4 @@
-"""Tests of the certificates on a node: validity, access rights, and use by the services."""
+"""Tests of the certificates on a node: validity, file permissions, and use by the services."""
 
 import os
 from datetime import UTC, datetime
@@ -78,7 +78,7 @@ def test_keys_are_readable_by_their_service_only(node, observed):
         assert (mode, owner, group) == ("600" if expected_group == "root" else "640", "root", expected_group), path
 
 
-def test_combined_files_are_chain_and_key(observed):
+def test_combined_files_contain_the_chain_and_the_key(observed):
     assert (observed["combined"].rc, observed["combined"].stdout) == (0, "")
 
 
@@ -93,7 +93,7 @@ def served(node):
         settings = tls.of_frontend(node, frontend)
         found[frontend["tls"]["certificate"]] = client.certificate(node, address, port, settings, proxied=proxied)
     if not found:
-        pytest.skip("no frontend of this node speaks TLS")
+        pytest.skip("no frontend of this node uses TLS")
     return found
 
 
@@ -101,4 +101,6 @@ def test_clients_receive_the_certificate_on_disk(served, observed):
     chains = sections(observed["chains"].stdout)
     for folder, shown in served.items():
         on_disk = read_chain(chains[folder.rsplit("/", 1)[1]])[0]
-        assert fingerprint(on_disk) == fingerprint(tls.from_bytes(shown)), f"{folder} was renewed and not reloaded"
+        assert fingerprint(on_disk) == fingerprint(tls.from_bytes(shown)), (
+            f"{folder} was renewed, but the load balancer still serves the old certificate"
+        )

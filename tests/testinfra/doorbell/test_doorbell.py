@@ -1,4 +1,7 @@
-"""Tests of the doorbell, which tells load balancers whether a database node accepts reads and writes."""
+"""Tests of the "doorbell", the health endpoint at which load balancers check a database node.
+
+It answers 200 on /write if the node accepts writes, and on /read if it accepts reads.
+"""
 
 import http.client
 
@@ -20,7 +23,7 @@ print(ask("/write"), ask("/read"), ask("/"))' $(sed -n "s|^ExecStart=.*doorbell 
 
 
 def doorbell(node):
-    """Return the status for writes and reads that a load balancer gets, None if this machine has no access."""
+    """Return the HTTP status of /write and /read, requested from this machine. None means no connection."""
     found = {}
     for path in ("/write", "/read"):
         connection = http.client.HTTPConnection(
@@ -43,7 +46,7 @@ def test_service_runs_and_starts_at_boot(observed):
     assert observed["service"].stdout.split() == ["active", "enabled"]
 
 
-def test_free_disk_space_is_watched(node, observed):
+def test_free_disk_space_is_monitored(node, observed):
     if node.vars["doorbell_mode"] != "replication":
         assert observed["room"].stdout.split() == ["active", "enabled"]
 
@@ -69,13 +72,13 @@ def test_a_fence_is_on_all_nodes_of_a_database(databases, fences, record_propert
     for name, marked in fences.items():
         without = set(databases[name].nodes) - set(marked)
         problem = (
-            f"but {', '.join(sorted(without))} would forget this after a restart: repeat cluster db fence {name}"
+            f"but {', '.join(sorted(without))} would be writable after a restart: repeat cluster db fence {name}"
         )
         assert not without, f"{fenced(name)}, {problem}"
         record_property("note", fenced(name))
 
 
-def test_balancers_get_the_same_answer(asked, observed):
+def test_health_endpoint_gives_the_same_answer_over_the_network(asked, observed):
     """With a firewall, the control machine has access only if it is a load balancer."""
     if set(asked["doorbell"].values()) != {None}:
         assert [str(code) for code in asked["doorbell"].values()] == observed["itself"].stdout.split()[:2]

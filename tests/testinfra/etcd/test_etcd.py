@@ -53,7 +53,7 @@ def client(observed):
     return json.loads(observed["client"].stdout)
 
 
-def test_member_votes(observed):
+def test_node_is_a_voting_member(observed):
     assert observed["service"].stdout.split()[0] == "active"
     assert observed["status"].rc == 0, observed["status"].stderr
     assert json.loads(observed["status"].stdout)["state"] in ("leader", "follower")
@@ -71,7 +71,7 @@ def test_clients_need_a_certificate_and_a_password(observed):
     assert (found["without certificate"], found["without password"]) == ("refused", "refused")
 
 
-def test_one_member_leads(inventory, observed_on):
+def test_exactly_one_member_is_the_leader(inventory, observed_on):
     leaders: dict[str, list[str]] = {}
     for host in inventory.group("etcd"):
         state = json.loads(observed_on(host.name)["status"].stdout or "{}").get("state")

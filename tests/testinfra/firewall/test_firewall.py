@@ -63,8 +63,8 @@ def test_rules_are_loaded_at_boot(node, observed):
         assert observed["service"].stdout.split() == ["active", "enabled"]
 
 
-def test_rules_are_confirmed(observed):
-    assert observed["way back"].stdout == "", "an unfinished run: `cluster up` goes on with it"
+def test_no_rollback_of_the_rules_is_pending(observed):
+    assert observed["way back"].stdout == "", "a change of the firewall was not confirmed; run `cluster up` again"
 
 
 def test_every_rule_has_a_counter(node, observed):
@@ -94,7 +94,7 @@ def sockets(outcome):
 
 
 def declared(node, config):
-    """Return the listeners of this node in the topology, with the same keys."""
+    """Return the listeners that the topology declares for this node, by (protocol, address, port)."""
     topology = config.cluster_workspace.topology
     return {
         (each.protocol, str(each.address or "*"), each.port): each
@@ -116,7 +116,7 @@ def test_nothing_listens_that_is_not_declared(node, observed, pytestconfig):
     }
     if undeclared:
         hint = "close it, or declare it under `firewall.open` in the topology"
-        pytest.fail(f"{'; '.join(sorted(undeclared))} listens: {hint}", pytrace=False)
+        pytest.fail(f"undeclared open port {'; '.join(sorted(undeclared))}: {hint}", pytrace=False)
 
 
 def test_declared_ports_are_in_use(node, observed, pytestconfig):
@@ -125,7 +125,8 @@ def test_declared_ports_are_in_use(node, observed, pytestconfig):
     applied = {"ssh", *json.loads(observed["applied"].stdout or "{}").get("services", [])}
     running = set().union(*found.values())
     missing = {
-        f"{each.description}: {each.process} on {':'.join(map(str, key))}, there is {sorted(found.get(key, ()))}"
+        f"{each.description}: expected {each.process} on {':'.join(map(str, key))}, "
+        f"found {sorted(found.get(key, ()))}"
         for key, each in declared(node, pytestconfig).items()
         if each.is_managed and (UNITS.get(each.process, each.process) in applied or each.process in running)
         if not {each.process, "systemd"} & found.get(key, set())

@@ -28,7 +28,7 @@ def test_the_server_runs_and_starts_at_boot(observed):
     assert observed["service"].stdout.split() == ["active", "enabled"]
 
 
-def test_nothing_else_starts_the_server(observed):
+def test_socket_activation_is_disabled(observed):
     assert set(observed["sockets"].stdout.split()) == {"masked"}
 
 
