@@ -86,6 +86,7 @@ def refuse_loss(names: Sequence[str], databases: Mapping[str, Mapping[str, Any]]
         if not row["writable"]:
             raise ClusterError(
                 f"{' and '.join(names)}: not removed",
-                why=f"database {database} takes no writes on its other nodes, so its data may exist only on the nodes to remove",
+                why=f"database {database} takes no writes on its other nodes, "
+                "so its data may exist only on the nodes to remove",
                 hint="add the node to the topology again, and see: cluster status",
             )

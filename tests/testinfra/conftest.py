@@ -131,7 +131,7 @@ def databases(pytestconfig: pytest.Config) -> Mapping[str, Database]:
 
 @pytest.fixture(scope="session")
 def fences(pytestconfig: pytest.Config, databases: Mapping[str, Database]) -> Mapping[str, tuple[str, ...]]:
-    """Return the databases whose writes `cluster db fence` has blocked, each with its nodes that have the fence."""
+    """Return the databases whose writes `cluster db fence` has blocked, each with its fenced nodes."""
     found = pytestconfig.cluster_observed  # type: ignore[attr-defined]
     marked = {
         name: tuple(node for node in each.nodes if FENCE in found.get(node, {}) and found[node][FENCE].rc == 0)

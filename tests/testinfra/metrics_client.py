@@ -19,7 +19,7 @@ try:
 except OSError as error:
     print("silent" if isinstance(getattr(error, "reason", error), TimeoutError) else "refused")
 """
-# Then prints the page of each path.
+# Like CLIENT, and then prints the page at each path, requested with the node's certificate.
 ASKING = f"""{CLIENT}
 for path in sys.argv[3:]:
     print(get(path, True))
@@ -27,7 +27,10 @@ for path in sys.argv[3:]:
 
 
 def ask(prefix: str, *paths: str):  # noqa: ANN201
-    """Return a function for COLLECT: the node asks its own program at the address that others use."""
+    """Return a function for COLLECT: the node requests pages from its own service, at its network address.
+
+    `prefix` is the name of the role, whose variables have the address and the port.
+    """
     return lambda node: Program(ASKING, arguments(node, prefix, *paths))
 
 

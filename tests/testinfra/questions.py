@@ -1,4 +1,4 @@
-"""Questions of all tests about a node, and the commands that answer them."""
+"""Combine the questions that all test modules have for a node (see conftest.py) into few commands."""
 
 from collections.abc import Mapping
 
@@ -13,7 +13,7 @@ TOGETHER = {"units": units, "files": files}  # one program answers all questions
 
 
 def kind_of(question: Question) -> str:
-    """Return the kind of a question that is answered with others; empty for a command."""
+    """Return "units" or "files" for a question that a shared program answers, and "" for a plain command."""
     return {units.Units: "units", files.Files: "files"}.get(type(question), "")
 
 
@@ -27,7 +27,7 @@ def commands(questions: Mapping[str, Question]) -> dict[str, Command]:
 
 
 def outcomes(questions: Mapping[str, Question], found: Mapping[str, Outcome]) -> dict[str, Outcome]:
-    """Return the outcome of each question. found: the outcomes of the commands."""
+    """Return the outcome of each question, taken from `found`, the outcomes of the commands."""
     return {
         name: TOGETHER[kind].outcome(each, found[kind]) if (kind := kind_of(each)) else found[name]
         for name, each in questions.items()

@@ -52,5 +52,10 @@ for address, port in sorted(places):
 
 
 def ask(config: str, folder: str) -> Program:
-    """Return a question for COLLECT. config: file of rsyslog with the targets; folder: the node's certificate."""
+    """Return a question for COLLECT.
+
+    Args:
+        config: The rsyslog configuration file that names the targets.
+        folder: The directory with the node's certificate and key.
+    """
     return Program(CALL % (config, base64.b64encode(certificate().encode()).decode(), folder, folder))

@@ -1,4 +1,4 @@
-"""Limits on the rights of a service, as `systemd-analyze security` rates them."""
+"""Check the sandbox of a service with the rating of `systemd-analyze security`."""
 
 import re
 
@@ -13,7 +13,7 @@ def ask(service: str) -> Units:
 
 
 def exposure(outcome: Outcome) -> float:
-    """Return the exposure according to systemd, from 0 (no rights) to 10 (all rights)."""
+    """Return systemd's exposure rating, from 0 (fully sandboxed) to 10 (not sandboxed)."""
     found = re.search(r"exposure level for \S+: ([\d.]+)", outcome.stdout)
     assert found, (
         f"`systemd-analyze security` does not rate the service: {outcome.stderr.strip() or outcome.stdout}"

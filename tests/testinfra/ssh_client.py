@@ -17,8 +17,8 @@ CERTIFICATE = "ssh-ed25519-cert-v01@openssh.com"
 NODES = "cluster-nodes"  # the principal in the certificates of nodes
 LIMITS = "exec sh -lc 'umask; ulimit -Hc; echo $TMOUT'"
 FRESH = ("ControlPath=none", "ControlMaster=no", "BatchMode=yes", "ConnectTimeout=10", "IdentityAgent=none")
-# Offers certificates without plain keys, because the server accepts three attempts (MaxAuthTries). The log shows
-# whether the server accepts a certificate.
+# Makes ssh offer only certificates and no plain keys, because the server allows only three attempts
+# (MaxAuthTries). The debug log of ssh shows whether the server accepts a certificate.
 CERTIFICATES_ONLY = f"PubkeyAcceptedAlgorithms={CERTIFICATE}"
 # messages of ssh(1)
 OFFERED, ACCEPTED = "Offering public key", "Server accepts key"
@@ -27,7 +27,12 @@ HOST_NAME, METHODS = "Server host certificate hostname", "Authentications that c
 
 @dataclass(frozen=True)
 class UserCertificate:
-    """A certificate to create. source: address where it is valid; authority: key of another authority, or ''."""
+    """A user certificate to create for a login test.
+
+    Attributes:
+        source: The only client address from which the certificate is valid, or "" for any.
+        authority: The private key of a foreign certificate authority, or "" to use the cluster's.
+    """
 
     principal: str
     life: timedelta = timedelta(minutes=2)
@@ -39,8 +44,11 @@ class UserCertificate:
 class Login:
     """The result of a login.
 
-    offered, accepted: number of certificates that were offered and accepted. methods: what the server allows after
-    a refusal. host_names: names in the host certificate of the server.
+    Attributes:
+        offered: The number of certificates that the client offered.
+        accepted: The number of certificates that the server accepted.
+        methods: The authentication methods that the server allows after a refusal.
+        host_names: The names in the server's host certificate.
     """
 
     code: int
@@ -66,7 +74,7 @@ def authority_of(node: Any) -> SshAuthority:
 def log_in(
     node: Any, user: str, certificates: Sequence[UserCertificate], *options: str, command: str = "echo in"
 ) -> Login:
-    """Run a command on the node over a new connection. options: options of ssh, which take precedence."""
+    """Run a command on the node over a new connection. `options` are ssh options that override the defaults."""
     others = {key: value for key, value in node.vars.items() if key != "ansible_ssh_private_key_file"}
     host = type(node)(node.name, node.address, node.groups, others)
     with TemporaryDirectory() as folder:

@@ -18,7 +18,12 @@ FOLDER = "/etc/cluster/certificates"
 
 @dataclass(frozen=True)
 class Tls:
-    """TLS settings of a client. chain: trusted certificates; name: of the server, empty for its address."""
+    """The TLS settings of a client.
+
+    Attributes:
+        chain: The trusted certificates in PEM format.
+        name: The expected name in the server's certificate, or "" to expect its address.
+    """
 
     chain: str
     name: str = ""

@@ -16,11 +16,13 @@ SOURCE = importing(systemd, (Path(__file__).parent / "units_on_node.py").read_te
 
 @dataclass(frozen=True)
 class Units:
-    """A question for COLLECT.
+    """A question for COLLECT about systemd units.
 
-    about: "state" for whether units run, then whether they start at boot, with a line for each unit; "sandbox" for
-    the rating of `systemd-analyze security`, then the accounts of worker processes; "account" for that of the main
-    process.
+    Attributes:
+        names: The names of the units.
+        about: What is asked. "state" gives a line for each unit that says whether it runs, and then one for each
+            that says whether it starts at boot. "sandbox" gives the rating of `systemd-analyze security`, and then
+            the users of the worker processes. "account" gives the user of the main process.
     """
 
     names: tuple[str, ...]
@@ -48,7 +50,7 @@ def program(questions: Iterable[Units]) -> Program:
 
 
 def outcome(question: Units, answer: Outcome) -> Outcome:
-    """Return the outcome of one question. answer: of the program."""
+    """Return the outcome of one question, taken from `answer`, the outcome of the program on the node."""
     if answer.rc != 0:
         return answer
     known: Mapping[str, Mapping[str, list[str]]] = json.loads(answer.stdout)

@@ -54,7 +54,7 @@ def rated(names: Names) -> Iterator[tuple[str, str]]:
 
 
 def children() -> dict[int, Names]:
-    """Return the child processes of every process, as numbers in text."""
+    """Return the IDs of the child processes of every process, as strings."""
     found: dict[int, Names] = {}
     for path in Path("/proc").glob("[0-9]*/stat"):
         with suppress(OSError):

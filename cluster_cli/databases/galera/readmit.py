@@ -30,7 +30,7 @@ COPY_HINT = (
 
 
 def preconditions(live: Live, node: str) -> Preconditions:
-    """Return the preconditions for restoring the node: another node is healthy, and no client writes to this one."""
+    """Return the preconditions for restoring the node: it gets no writes, and another node is healthy."""
     nodes = members(live)
     others = [name for name, row in nodes.items() if name != node and takes_part(row)]
     hint = "see: cluster status; after an outage of all nodes: cluster recover"

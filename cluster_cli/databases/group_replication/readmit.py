@@ -48,7 +48,7 @@ CONFIGURED_THRESHOLD = (
 
 
 def preconditions(live: Live, node: str) -> Preconditions:
-    """Return the preconditions for restoring the node: another node is healthy, and this one is not the primary."""
+    """Return the preconditions for restoring the node: it is not the primary, and another one is healthy."""
     nodes = members(live)
     others = other_members(nodes, node)
     hint = "see: cluster status; after an outage of all nodes: cluster recover"

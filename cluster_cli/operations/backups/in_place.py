@@ -88,7 +88,7 @@ def refuse_missing_data(note: Note, states: Mapping[str, exchange.DataState]) ->
         raise ClusterError(
             f"{note.database} cannot return to its previous data",
             why=f"{', '.join(missing)} no longer has it: the node was replaced, or the data was deleted",
-            hint=f"nothing was changed; to list the backups from before the restore: cluster backups {note.database}",
+            hint=f"nothing was changed; list the backups from before the restore: cluster backups {note.database}",
         )
 
 

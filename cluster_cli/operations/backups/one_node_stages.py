@@ -21,7 +21,7 @@ def position_of(job: Job) -> RestoredPosition:
 
 
 def copy_data(job: Job) -> None:
-    """Restore the backup on the backup node, and copy the result to the database node, next to its current data."""
+    """Restore on the backup node, and copy the restored data to the database node, next to its current data."""
     live, node = job.live, job.seed
     state = step(live, node, "look")
     if state["incoming"] or state["before"] or job.note.phase != notes.RESTORING:

@@ -166,7 +166,7 @@ def read(source: Source, keys: Keys) -> Store:
 
 
 def refuse_unreadable_bucket(source: Source, error: str) -> None:
-    """Raise ClusterError if restic's `error` is about access to the bucket, and not about a wrong repository key."""
+    """Raise ClusterError if restic's `error` is about access to the bucket, not about a wrong repository key."""
     if isinstance(source, s3.Credentials) and not any(words in error for words in WRONG_KEY):
         hint = next((hint for words, hint in HINTS.items() if words in error), "")
         raise ClusterError(UNREADABLE, where=location(source), why=error, hint=hint)

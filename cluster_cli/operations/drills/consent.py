@@ -19,7 +19,7 @@ SHOWN = 3  # the most problems or drills that a message lists
 
 
 def refuse(chosen: Sequence[Drill], *, force: bool) -> None:
-    """Raise ClusterError (exit 2) for a drill that is impossible here, or that needs --force if `force` is false."""
+    """Raise ClusterError (exit 2) for a drill that is impossible here, or that lacks a required --force."""
     if not chosen:
         raise ClusterError(
             "this cluster can survive none of the drills",

@@ -101,8 +101,9 @@ def moments(
         ended: The Unix time at which the fault ended.
 
     Returns:
-        `detected`, when another node first changed its state; `taken_over`, when another node took over; and
-            `served_again`, when the last affected client got an answer again.
+        detected: When another node first changed its state.
+        taken_over: When another node took over a virtual IP.
+        served_again: When the last affected client got an answer again.
     """
     others = [(at - began, text) for at, name, text in changes if name != node and began < at < ended]
     taken = next((at for at, text in others if text.startswith("takes")), None)

@@ -151,7 +151,7 @@ def refuse_several(where: str, members: Mapping[str, Data], foreign: Sequence[st
     why = [f"{node}: {members[node].described}" for node in foreign]
     why += [f"{node}: the data of the running database" for node in joined]
     raise ClusterError(
-        f"{phrase([*joined, *foreign])} have different databases, but all nodes of a database must hold the same data",
+        f"{phrase([*joined, *foreign])} have different databases, but the nodes of a database need the same data",
         where=where,
         why="; ".join(why),
         hint="nothing was changed. Choose the node whose data the database should keep. If you need schemas of "

@@ -14,7 +14,13 @@ from cluster_cli.base.events import TestEnded
 
 GENERAL = ("firewall", "node_exporter")  # roles that check all services of their node
 # Tests in tests/testinfra that explain other failures of their role, the most fundamental first.
-DEEPEST = ("passes the checker", "runs with a configuration that passes", "starts at boot", "start at boot")
+DEEPEST = (
+    "configuration is valid",
+    "configuration on disk is valid",
+    "runs with a valid configuration",
+    "starts at boot",
+    "start at boot",
+)
 SILENT = "did not answer the checks"  # text from tests/testinfra/conftest.py
 
 

@@ -1,4 +1,4 @@
-"""Tests of GlusterFS: all copies run, and clients need a certificate."""
+"""Tests of GlusterFS: all bricks (the copies of a share) run, and clients need a certificate."""
 
 import json
 
@@ -7,8 +7,8 @@ import units
 
 from cluster_cli.nodes.collect import Program
 
-MOST_EXPOSED = 5.5  # it acts for the owners of all files
-# Connects to a copy without a certificate, and prints whether the connection stays open.
+MOST_EXPOSED = 5.5  # high, because the server reads and writes files on behalf of all users
+# Connects to a brick without a certificate, and prints whether the connection stays open.
 CLIENT = """
 import socket, ssl, subprocess, sys
 lines = subprocess.run(["ss", "-Hlntp"], capture_output=True, text=True).stdout.splitlines()
@@ -41,7 +41,7 @@ def test_service_runs_and_starts_at_boot(observed):
     assert observed["service"].stdout.split() == ["active", "enabled"]
 
 
-def test_copies_run(node, observed):
+def test_all_bricks_run(node, observed):
     found = json.loads(observed["copies"].stdout)
     assert {name: row["up"] for name, row in found.items()} == {each["name"]: True for each in own_shares(node)}
 

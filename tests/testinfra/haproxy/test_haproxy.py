@@ -17,7 +17,8 @@ cat <&3 | tail -n 1
 grep -o 'ok [0-9a-f]*' /etc/haproxy/haproxy.cfg
 """
 
-# results of health checks that reached the node (haproxy management guide, section 9.1, check_status)
+# Results of health checks that reached the node, so that the fault is in the application (haproxy's management
+# guide, section 9.1, check_status).
 APPLICATION_FAULTS = ("L4CON", "L6RSP", "L7RSP", "L7STS", "L7TOUT")
 
 COLLECT = {
@@ -36,7 +37,7 @@ def test_service_runs_and_starts_at_boot(observed):
     assert observed["service"].stdout.split() == ["active", "enabled"]
 
 
-def test_configuration_on_disk_passes_the_checker(observed):
+def test_configuration_on_disk_is_valid(observed):
     assert observed["config"].rc == 0, observed["config"].stderr
 
 
@@ -46,7 +47,10 @@ def test_running_process_has_the_configuration_on_disk(observed):
 
 
 def test_every_server_is_up(node, observed, shut, applications, inventory, record_property):
-    """Servers outside of the cluster or without an application are reported. Unreachable nodes fail the test."""
+    """A down server fails the test, unless it is one of the user's applications on a reachable or external host.
+
+    Such a server is only reported as a note, because the application may not be installed yet.
+    """
     nodes = {address for host in inventory.hosts for address in (host.address, *host.addresses.values())}
     rows = list(csv.DictReader(io.StringIO(observed["servers"].stdout.removeprefix("# "))))
     status = {(row["pxname"], row["svname"]): row["status"] for row in rows}
@@ -84,7 +88,7 @@ def test_clients_stick_to_their_server(node, applications):
     frontends.clients_stick(node, "haproxy", applications)
 
 
-def test_plain_http_is_sent_to_tls(node):
+def test_http_is_redirected_to_https(node):
     frontends.redirects_lead_to_tls(node, "haproxy")
 
 

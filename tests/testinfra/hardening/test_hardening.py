@@ -14,7 +14,7 @@ from cluster_cli.services.hardening.updates import limits
 
 DAY = 86400
 OURS = "/etc/sysctl.d/80-cluster-hardening.conf"
-# Prints the settings in files that the system reads later.
+# Prints the keys in sysctl files that are read after the cluster's file, and so override it.
 LATER = f"""
 import pathlib, re
 for folder in ("/etc/sysctl.d", "/run/sysctl.d", "/usr/lib/sysctl.d"):
@@ -80,11 +80,11 @@ def test_kernel_settings_are_in_effect(node, observed):
 
 
 def test_core_dumps_are_off(observed):
-    assert of_systemd(observed)["core dumps"] == 0, "of services"
+    assert of_systemd(observed)["core dumps"] == 0, "systemd allows core dumps of services"
 
 
 def test_no_account_has_an_empty_password_or_is_a_second_root(observed):
-    assert observed["empty passwords"].stdout.split() == [], "lock them: passwd --lock NAME"
+    assert observed["empty passwords"].stdout.split() == [], "lock these accounts: passwd --lock NAME"
     assert observed["roots"].stdout.split() == ["root"]
 
 
@@ -108,7 +108,7 @@ def test_new_passwords_must_be_strong(observed):
 
 def test_unused_kernel_modules_are_blocked(observed):
     if not observed["modules"].stdout:
-        pytest.skip("no modprobe on this node: in a container the host loads modules")
+        pytest.skip("this node has no modprobe; in a container, the host loads the modules")
     assert {"usb_storage", "dccp"} <= {name.replace("-", "_") for name in observed["modules"].stdout.split()}
 
 
@@ -131,7 +131,7 @@ def test_only_security_updates_are_automatic(node, observed):
 
 def test_updates_run_in_the_window_of_this_node(node, observed):
     if not node.vars["hardening_updates"]["enabled"]:
-        pytest.skip("the topology switches updates off")
+        pytest.skip("the topology disables automatic updates")
     found = of_systemd(observed)
     expected = {"ActiveState": "active", "UnitFileState": "enabled", "RandomizedDelayUSec": 0, "Persistent": 0}
     assert found["timer"] == expected
@@ -140,24 +140,24 @@ def test_updates_run_in_the_window_of_this_node(node, observed):
 
 def test_services_with_outdated_libraries_can_be_listed(node, observed):
     if not node.vars["hardening_updates"]["enabled"]:
-        pytest.skip("the topology switches updates off")
+        pytest.skip("the topology disables automatic updates")
     assert observed["outdated"].rc == 0, observed["outdated"].stderr
 
 
-def test_redundant_nodes_update_in_turns(pytestconfig, observed_on):
+def test_redundant_nodes_update_at_different_times(pytestconfig, observed_on):
     topology = pytestconfig.cluster_workspace.topology
     if not topology.hardening.updates.enabled:
-        pytest.skip("the topology switches updates off")
+        pytest.skip("the topology disables automatic updates")
     for limit in limits(cluster_of(topology)):
         for node in limit.nodes:
             others = [name for name in limit.nodes - {node} if overlap(observed_on(node), observed_on(name))]
             assert len(others) < limit.at_once, f"{node} and {', '.join(others)} may update at the same time"
 
 
-def test_apparmor_confines_where_the_kernel_has_it(observed):
+def test_apparmor_enforces_profiles_if_available(observed):
     enabled, *rest = observed["apparmor"].stdout.split() or ["N"]
     if enabled != "Y" or "none" not in rest:
-        pytest.skip("AppArmor is the host's in a container, or this kernel runs without it")
+        pytest.skip("this node is a container, or its kernel runs without AppArmor")
     assert observed["apparmor"].rc == 0, "aa-status finds no profile that is enforced"
 
 

@@ -26,7 +26,7 @@ def test_service_runs_and_starts_at_boot(observed):
     assert observed["service"].stdout.split() == ["active", "enabled"]
 
 
-def test_configuration_on_disk_passes_the_checker(observed):
+def test_configuration_on_disk_is_valid(observed):
     assert observed["config"].rc == 0, observed["config"].stderr
 
 
@@ -36,10 +36,10 @@ def test_every_vrrp_instance_is_master_or_backup(node, observed):
     assert {name: states.get(name) for name in expected if states.get(name) not in ("MASTER", "BACKUP")} == {}
 
 
-def test_followed_service_counts_as_running(node, observed):
+def test_keepalived_sees_the_tracked_service_as_running(node, observed):
     service = node.vars["keepalived_service"]
     if not service:
-        pytest.skip("the addresses of this node follow no service")
+        pytest.skip("the virtual IPs of this node track no service")
     assert f"{service}:0" in observed["followed"].stdout.splitlines()
 
 
@@ -74,7 +74,7 @@ def test_every_virtual_address_has_exactly_one_holder(inventory, observed_on):
 def test_every_virtual_address_serves_clients_unless_it_is_fenced(asked, shut):
     for (name, address), stays_open in asked["kept"].items():
         assert stays_open in (True, False), f"{name} on {address}: {stays_open}"
-        assert stays_open or name in shut, f"{name} on {address} closes at once"
+        assert stays_open or name in shut, f"{name} on {address} closes connections at once"
         assert not stays_open or name not in shut, f"{name} on {address} accepts connections, but {shut[name]}"
 
 
@@ -90,7 +90,7 @@ def connections(node):
 
 
 def connection(node, address, port, seconds):
-    """Return whether a connection stays open, or its error. Retry for some seconds: an address may move."""
+    """Return whether a connection stays open, or its error. Retry briefly, because a virtual IP may be moving."""
     end = time.monotonic() + client.PATIENCE
     while True:
         try:
@@ -116,5 +116,5 @@ def virtual_ports(node, address):
 
 
 def test_service_is_sandboxed(observed):
-    sandbox.is_limited(observed["sandbox"], 3.5)  # it needs root rights for addresses and raw packets
+    sandbox.is_limited(observed["sandbox"], 3.5)  # it needs root privileges for addresses and raw packets
     assert set(observed["scripts run as"].stdout.split()) == {"keepalived_script"}

@@ -53,14 +53,14 @@ COLLECT = {
 }
 
 
-def test_it_runs_with_a_configuration_that_passes(node, observed):
+def test_rsyslog_runs_with_a_valid_configuration(node, observed):
     assert observed["service"].stdout.split()[0] == "active"
     assert observed["receiver"].stdout == ("active\n" if node.vars["logs_receives"] else "")
     assert observed["config"].rc == 0, observed["config"].stderr
 
 
 def test_queues_are_checked_before_start(observed):
-    """The exit status of the check is unknown after systemd has reloaded its units."""
+    """ "code=(null)" also passes, because systemd forgets the exit status when it reloads its units."""
     results = [line for line in observed["spool"].stdout.splitlines() if "/log-spool " in line]
     assert len(results) == 1
     assert "code=exited ; status=0" in results[0] or "code=(null)" in results[0], results
@@ -104,7 +104,7 @@ def test_stored_records_are_readable_by_administrators_only(node, observed):
 def test_receivers_accept_only_nodes_of_the_cluster(observed, certificate, answer):
     results = observed["calls"].stdout.splitlines()
     assert [line for line in results if line.startswith(f"{certificate} ")], (
-        f"no receiver was called: {observed['calls'].stderr}"
+        f"no connection to a receiver was attempted: {observed['calls'].stderr}"
     )
     assert {line for line in results if line.startswith(f"{certificate} ")} == {f"{certificate} {answer}"}
 

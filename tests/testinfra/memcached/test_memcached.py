@@ -40,7 +40,7 @@ def test_clients_can_store_and_read_keys(node, observed):
     assert observed["client"].stdout.split() == words, observed["client"].stderr
 
 
-def test_it_listens_on_one_address_only(observed):
+def test_server_listens_on_one_address_only(observed):
     assert observed["elsewhere"].stdout.strip() == "1"
 
 

@@ -86,5 +86,5 @@ def test_routes_use_their_interface(node, observed):
     assert expected <= found
 
 
-def test_network_changes_are_confirmed(observed):
+def test_no_rollback_of_network_changes_is_pending(observed):
     assert observed["pending"].rc != 0

@@ -1,4 +1,4 @@
-"""Tests of the NFS server: it answers as it does to a client, and only with NFS version 4."""
+"""Tests of the NFS server: it answers a client's request, and offers only NFS version 4."""
 
 import sandbox
 import units
@@ -6,7 +6,7 @@ import units
 from cluster_cli.nodes.collect import Program
 from cluster_cli.services.shares.frontends import ANSWER, CALL
 
-# Sends a call, and prints the answer as hexadecimal numbers.
+# Sends an RPC call, and prints the answer in hexadecimal.
 CLIENT = """
 import socket, sys
 with socket.create_connection((sys.argv[1], 2049), 5) as connection:
@@ -30,7 +30,7 @@ def test_server_answers(observed):
     assert observed["client"].stdout.strip() == ANSWER, observed["client"].stderr
 
 
-def test_service_for_older_versions_does_not_run(observed):
+def test_rpcbind_for_older_nfs_versions_does_not_run(observed):
     assert observed["older versions"].stdout.strip() == "0"
 
 

@@ -30,7 +30,7 @@ def test_service_runs_and_starts_at_boot(observed):
     assert observed["service"].stdout.split() == ["active", "enabled"]
 
 
-def test_configuration_on_disk_passes_the_checker(observed):
+def test_configuration_on_disk_is_valid(observed):
     assert observed["config"].rc == 0, observed["config"].stderr
 
 
@@ -51,7 +51,7 @@ def test_clients_stick_to_their_server(node, applications):
     frontends.clients_stick(node, "nginx", applications)
 
 
-def test_plain_http_is_sent_to_tls(node):
+def test_http_is_redirected_to_https(node):
     frontends.redirects_lead_to_tls(node, "nginx")
 
 

@@ -8,7 +8,8 @@ import units
 
 from cluster_cli.nodes.collect import Program
 
-# Checks the files now, because the metrics may be older than a repair.
+# Lists the managed files that were changed. It checks them directly, because the metrics may not show a recent
+# repair yet.
 FILES = """
 import sys
 sys.dont_write_bytecode = True

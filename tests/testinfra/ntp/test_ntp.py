@@ -7,7 +7,7 @@ import units
 BOUND = 0.1  # seconds
 NORMAL, ALONE = "Normal", "7F7F0101"
 
-# counts the other servers that do not follow this one or have not answered; stratum 10 is a local clock
+# Counts the other time servers that do not follow this one or have not answered. Stratum 10 is a local clock.
 RIVALS = "chronyc -c -n sources | awk -F, '$1 == \"=\" && $4 <= 10' | wc -l"
 
 
@@ -17,7 +17,7 @@ def servers(node):
 
 
 def sources_command(node):
-    """Return the command that prints the sources. It waits for all servers, for some seconds after a start."""
+    """Return the command that prints the time sources. It waits up to 20 seconds for all servers to answer."""
     answered = "awk -F, '$6 > 0 {print $3}'"
     missing = f'printf \'%s\\n\' {" ".join(servers(node))} | grep -vxF "$(echo "$now" | {answered})"'
     return f"""for try in $(seq 40); do now=$(chronyc -c -n sources)
@@ -27,7 +27,7 @@ def sources_command(node):
 COLLECT = {
     "sandbox": sandbox.ask("chrony"),
     "account": units.account("chrony"),
-    # chrony needs some seconds after its start to select a source, and servers to agree on one of them
+    # After its start, chrony needs a few seconds to select a source, and the servers need time to agree on one.
     "tracking": f"""for try in $(seq 40); do now=$(chronyc -c -n tracking)
         case $now in
         7F7F0101,*,Normal) [ "$({RIVALS})" = 0 ] && break;;

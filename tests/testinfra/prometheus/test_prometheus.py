@@ -67,7 +67,7 @@ def test_clients_without_a_certificate_are_refused(asked, observed):
     assert asked["stranger"] == "refused"
 
 
-def test_configuration_passes_the_checker(observed):
+def test_configuration_is_valid(observed):
     assert observed["config"].rc == 0, observed["config"].stderr
 
 

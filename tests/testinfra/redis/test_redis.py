@@ -41,7 +41,7 @@ print(json.dumps(result))
 
 
 def has(part):
-    """Return a function for nodes that have a server or Sentinel."""
+    """Return a function that says whether a node is among the cache's "servers" or "sentinels" (`part`)."""
     return lambda node: node.vars["redis_address"] in [each["address"] for each in node.vars[f"redis_{part}"]]
 
 

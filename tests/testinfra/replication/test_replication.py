@@ -108,7 +108,7 @@ def test_the_server_runs_and_starts_at_boot(observed):
     assert observed["service"].stdout.split() == ["active", "enabled"]
 
 
-def test_nothing_else_starts_the_server(observed):
+def test_socket_activation_is_disabled(observed):
     assert set(observed["sockets"].stdout.split()) == {"masked"}
 
 
@@ -116,10 +116,12 @@ def test_node_is_the_primary_or_replicates_from_it(node, databases, fences, obse
     shown = look(observed)
     assert shown["running"], shown
     if not shown.get("follows"):
-        assert shown["master"], "it has no source and waits for no replica"
-        assert shown["clients"] > 0, "no replica acknowledges"
+        assert shown["master"], "the node is neither a replica nor a semi-synchronous primary"
+        assert shown["clients"] > 0, "no replica acknowledges the primary's writes"
         closed = any(node.name in databases[name].nodes for name in fences)
-        assert shown["read_only"] == closed, "it is read-only without a fence, or accepts writes despite a fence"
+        assert shown["read_only"] == closed, (
+            "the primary is read-only without a fence, or writable despite a fence"
+        )
     else:
         assert is_replica(shown) or (shown["held"] and shown["io"] == "Yes"), shown["error"]
         assert shown["read_only"]

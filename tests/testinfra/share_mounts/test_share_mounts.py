@@ -23,7 +23,7 @@ def test_service_is_sandboxed(observed):
     sandbox.is_limited(observed["sandbox"], 4.0)  # it must see all mounts
 
 
-def test_a_file_is_on_all_nodes(inventory):
+def test_a_written_file_can_be_read_on_all_nodes(inventory):
     for share, (path, hosts) in mounts(inventory).items():
         file = f"{path}/{NAME}"
         run(hosts[0], f"echo {share} > {file}")

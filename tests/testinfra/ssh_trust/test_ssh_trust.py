@@ -52,7 +52,7 @@ def test_certificates_are_renewed_in_time(node, observed, which):
     certificate = load_ssh_public_identity(observed[which].stdout.encode())
     life = timedelta(days=node.vars["ssh_trust_certificate_days"])
     ends = datetime.fromtimestamp(certificate.valid_before, UTC)
-    assert ends - datetime.now(UTC) > life / 3 - timedelta(days=1), f"renewed by `cluster up`, ends {ends}"
+    assert ends - datetime.now(UTC) > life / 3 - timedelta(days=1), f"it expires at {ends}; `cluster up` renews it"
 
 
 def test_user_certificate_is_bound_to_the_addresses_of_the_node(node, observed):
@@ -65,7 +65,7 @@ def test_only_root_can_change_configuration(observed):
     assert observed["mode"].stdout.startswith("600 root ")
 
 
-def test_configuration_on_disk_passes_the_checker(observed):
+def test_configuration_on_disk_is_valid(observed):
     assert observed["config"].rc == 0, observed["config"].stderr
 
 

@@ -73,7 +73,7 @@ def test_default_server_of_the_package_does_not_run(observed):
     assert set(observed["masked"].stdout.split()) == {"masked"}
 
 
-def test_standby_is_read_only_and_acknowledges_nothing(observed):
+def test_standby_is_read_only_and_replicates_asynchronously(observed):
     for name, lines in by_database(observed["variables"]).items():
         found = dict(line.split("\t", 1) for line in lines if "\t" in line)
         assert {key: found[key] for key in WANTED} == WANTED, name
@@ -83,7 +83,7 @@ def test_standby_does_not_listen_on_the_network(observed):
     assert observed["listens"].stdout == ""
 
 
-def test_standby_knows_its_source(observed):
+def test_standby_verifies_the_certificate_of_its_source(observed):
     for name, lines in by_database(observed["source"]).items():
         text = "\n".join(lines)
         assert "Master_SSL_Allowed: Yes" in text, name

@@ -49,7 +49,7 @@ COLLECT = {
     "service": units.state("cluster-zookeeper", "cluster-zookeeper-members.path"),
     "sandbox": sandbox.ask("cluster-zookeeper"),
     "account": units.account("cluster-zookeeper"),
-    # in a process of its own, because other programs import other parts of cluster_node
+    # runs in a separate process, because the other programs have imported other parts of cluster_node
     "client": f"python3 -IB -c {shlex.quote(CLIENT)}",
     "status": "python3 -IB /usr/local/lib/cluster/zookeeper status",
     "secrets": "stat -c '%U %G %a' /etc/cluster/zookeeper/settings.json",
@@ -62,7 +62,7 @@ def client(observed):
     return json.loads(observed["client"].stdout)
 
 
-def test_member_votes(observed):
+def test_node_is_a_voting_member(observed):
     assert observed["service"].stdout.split() == ["active", "active", "enabled", "enabled"]
     assert observed["status"].rc == 0, observed["status"].stderr
     assert json.loads(observed["status"].stdout)["state"] in ("leader", "follower")
@@ -80,7 +80,7 @@ def test_clients_need_a_certificate_and_a_password(observed):
     assert (found["without certificate"], found["without password"]) == ("refused", "refused")
 
 
-def test_one_member_leads(inventory, observed_on):
+def test_exactly_one_member_is_the_leader(inventory, observed_on):
     leaders: dict[str, list[str]] = {}
     for host in inventory.group("zookeeper"):
         state = json.loads(observed_on(host.name)["status"].stdout or "{}").get("state")

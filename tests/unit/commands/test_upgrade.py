@@ -128,7 +128,9 @@ def test_a_machine_gets_all_updates_before_a_new_release(tmp_path: Path, monkeyp
         packages, "available", lambda hosts: {host.name: System("bookworm", [HELD]) for host in hosts}
     )
     done = upgrade(tmp_path, *words, text=MACHINES)
-    assert "point of no return: the first node; a machine can only be rolled back from its own backup" in done.stderr
+    assert (
+        "point of no return: the first node; a machine can only be rolled back from its own backup" in done.stderr
+    )
 
 
 def test_an_interrupted_release_upgrade_is_completed_first(

@@ -21,7 +21,7 @@ def failed(role: str, node: str, test: str, message: str = "no answer") -> TestE
 
 BROKEN = [
     failed("web", "web1", "service runs and starts at boot", "found failed, enabled; expected active, enabled"),
-    failed("web", "web1", "configuration on disk passes the checker", REFUSED),
+    failed("web", "web1", "configuration on disk is valid", REFUSED),
     failed("web", "web1", "every site answers", "[Errno 111] Connection refused"),
     failed("haproxy", "lb1", "every server is up", "shop: web1 is DOWN"),
     failed("haproxy", "lb2", "every server is up", "shop: web1 is DOWN"),
@@ -34,7 +34,7 @@ def test_one_broken_configuration_is_one_finding() -> None:
     assert (found.nodes, found.check.message, len(found.follows)) == (("web1",), REFUSED, 4)
     text = str(failed_check(found, Path("shop")))
     assert text.splitlines() == [
-        "web1: check failed: configuration on disk passes the checker",
+        "web1: check failed: configuration on disk is valid",
         "  where: role web",
         f"  why:   {REFUSED}",
         "         4 other checks fail with this one: web on web1, haproxy on lb1 and lb2",
