@@ -34,9 +34,7 @@ def writer(live: Live) -> str | None:
 
 
 def nodes_up(live: Live) -> set[str]:
-    """Return the nodes that any load balancer considers healthy for writes, even if this machine cannot reach
-    them.
-    """
+    """Return the nodes that any load balancer considers healthy for writes, even if unreachable from here."""
     views = (
         haproxy_servers(Outcome(0, text, "")).get(write_backend(live), {})
         for text in live.ask_balancers("show stat").values()

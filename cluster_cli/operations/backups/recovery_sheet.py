@@ -321,9 +321,9 @@ def write(text: str, file: Path) -> None:
 
 
 def faults(workspace: Workspace, sheet: Keys, credentials: Mapping[str, Credentials]) -> Iterator[str]:
-    """Yield what is wrong with a sheet. Its keys are compared with the current ones, and the recovery key is
-    tried.
+    """Yield what is wrong with a sheet.
 
+    Its keys are compared with the current ones, and the recovery key is tried.
     `credentials` has the bucket credentials in the sheet, by backup node.
     """
     for node, access in bucket_credentials(workspace).items() if workspace.topology.backup else ():

@@ -171,9 +171,9 @@ def plan_on_node(
 def plan_lines(plan: Mapping[str, Any]) -> tuple[str, ...]:
     """Return the backups that a restore uses, as lines."""
     copies, logs = plan["copies"], len(plan["binlogs"])
-    then = f", then {logs} batches of binary logs" if logs else ""
+    then = f", then {logs} backups of binary logs" if logs else ""
     later = plan.get("later")  # missing in answers of earlier versions
-    more = (f"not applied: {later} later batches of binary logs; --at selects a later state",) if later else ()
+    more = (f"not applied: {later} later backups of binary logs; --at selects a later state",) if later else ()
     return (f"backups: {', '.join(copies)} ({plan['bytes'] / 1e6:.0f} MB){then}", f"up to: {plan['to']}", *more)
 
 

@@ -49,7 +49,7 @@ def find_statement(
     for row in rows:
         click.echo(f"{row['at']} UTC  {row['gtid']}  --at {row['before'] or 'nothing before'}", err=True)
         click.echo("".join(f"    {line}\n" for line in row["text"].splitlines()), err=True, nl=False)
-    searched = f"searched {answer['fetches']} batches of binary logs since {answer['from']} UTC"
+    searched = f"searched {answer['fetches']} backups of binary logs since {answer['from']} UTC"
     if not rows:
         hint = "search from an earlier time: --since TIME"
         if without_text := answer["mute"]:

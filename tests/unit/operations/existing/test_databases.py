@@ -128,26 +128,26 @@ def test_the_program_reads_a_data_directory_without_its_server(
     """Schemas are found by their files, with the names a client would use. Installers make an empty `test`."""
     monkeypatch.setattr(on_node, "data_directory", lambda: tmp_path)
     monkeypatch.setattr(on_node, "is_running", lambda: False)
-    assert "engine" not in on_node.look()
+    assert "engine" not in on_node.report()
     for name in ("mysql/global_priv.MAD", "shop@002dold/page.ibd", "shop@002dold/log.MYI", "test/db.opt"):
         path = tmp_path / name
         path.parent.mkdir(exist_ok=True)
         path.write_text("12345")
-    found = on_node.look()
+    found = on_node.report()
     assert (found["schemas"], found["local"]) == ({"shop-old": 10}, ["shop-old.log"])
     (tmp_path / "test/page.ibd").write_text("12345")
-    assert on_node.look()["schemas"] == {"shop-old": 10, "test": 10}
+    assert on_node.report()["schemas"] == {"shop-old": 10, "test": 10}
     (tmp_path / "mysql/global_priv.MAD").write_text("... cluster-doorbell ...")
-    assert on_node.look()["joined"]
+    assert on_node.report()["joined"]
 
 
 def test_the_space_of_an_incomplete_copy_counts_as_free(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(on_node, "data_directory", lambda: tmp_path)
     monkeypatch.setattr(on_node, "free", lambda _: 100)
     (tmp_path / "ibdata1").write_text("12345")
-    assert on_node.look()["free"] == 100
+    assert on_node.report()["free"] == 100
     (tmp_path / "cluster-copy.json").write_text("{}")
-    assert on_node.look()["free"] == 107
+    assert on_node.report()["free"] == 107
 
 
 def test_a_running_galera_group_of_others_is_not_broken() -> None:
