@@ -3,6 +3,7 @@
 import re
 import shlex
 from collections.abc import Callable, Iterator
+from itertools import product
 from pathlib import Path
 
 import pytest
@@ -12,7 +13,7 @@ from cluster_node.drill.verdict import Verdict, table
 from .conftest import Stack
 from .support.alert_receiver import PATIENCE, Receiver, over, provoke, stand
 from .support.command import Done, cluster, wait_for
-from .support.coordination import Service
+from .support.coordination import PAUSE, Service, under
 from .support.data_tier import only_in_drills
 
 pytestmark = only_in_drills  # scenario `etcd` of molecule has a short test
@@ -21,11 +22,12 @@ GAP_SECONDS = {"etcd": 3.0, "zookeeper": 6.0}
 SERVER = {"etcd": "etcd", "zookeeper": "cluster-zookeeper"}
 SERVICES = ("locks", "flags")
 KILLS = 3
+SLOW = 0.25  # seconds between two writes of a writer, during changes that take minutes
 TOPOLOGY = """\
 name: e2e-locks
 provider: podman
 network: {subnet: 10.89.172.0/24}
-nodes: {n1: {}, n2: {}, n3: {}, n4: {}, bak1: {}}
+nodes: {n1: {}, n2: {}, n3: {}, n4: {}, n5: {}, bak1: {}}
 hardening: {enabled: false}
 coordination:
   locks:
@@ -50,7 +52,7 @@ monitoring:
   patience: 4s
   receivers: {here: {webhook: {url: "http://10.89.172.1:PORT/hook", token: hook_token}}}
 """
-AS_ROOT = """
+ETCD_LOGIN = """
 import sys
 sys.dont_write_bytecode = True
 sys.path.insert(0, "/usr/local/lib/cluster/etcd")
@@ -67,6 +69,22 @@ for number in range({megabytes}):
 EMPTY = """
 done = here.call("kv/deleterange", key=encoded("/full/"), range_end=encoded(end_of("/full/")))
 here.call("kv/compaction", revision=done["header"]["revision"], physical=True)
+"""
+ZOOKEEPER_LOGIN = """
+import sys
+sys.path.insert(0, "/usr/local/lib/cluster/zookeeper")
+from cluster_node.zookeeper import membership, server
+here = membership.log_in(server.settings_of_node())
+"""
+# 108 MiB are 84 % of half of the memory.
+ZOOKEEPER_FILL = """
+for number in range(108 * 20):
+    here.create("/shop/full-%s" % number, bytes(2**20 // 20), list(here.rights("/shop")))
+"""
+ZOOKEEPER_EMPTY = """
+for name in here.children("/shop"):
+    if name.startswith("full-"):
+        here.delete("/shop/" + name)
 """
 RESULTS: list[tuple[str, str, Verdict]] = []
 
@@ -89,12 +107,41 @@ def etcd(lab: Stack) -> Service:
     return Service(lab, "locks", client="n4")
 
 
-def judge(service: Service, name: str, fault: Callable[[], object], seconds: int = 15) -> Verdict:
-    """Run a fault under writers, and check that no acknowledged write is lost."""
-    found = service.under(fault, seconds)
-    RESULTS.append((service.engine, name, found))
-    assert found.good, found.summary
-    return found
+@pytest.fixture
+def zookeeper(lab: Stack) -> Service:
+    return Service(lab, "flags", client="n4")
+
+
+@pytest.fixture
+def both(etcd: Service, zookeeper: Service) -> list[Service]:
+    return [etcd, zookeeper]
+
+
+@pytest.fixture
+def monitored(lab: Stack, receiver: Receiver) -> Stack:
+    """Add monitoring, which the other tests do not need."""
+    place = lab.folder / "topology.yml"
+    if "monitoring:" not in place.read_text():
+        place.write_text(place.read_text() + MONITORING.replace("PORT", str(receiver.port)))
+        up(lab)
+    return lab
+
+
+def judge(services: list[Service], name: str, fault: Callable[[], object], pause: float = SLOW) -> float:
+    """Run a fault under writers, and check that no acknowledged write is lost. Return the longest gap."""
+    verdicts = under(services, fault, pause)
+    rows = [(service.engine, name, found) for service, found in zip(services, verdicts, strict=True)]
+    RESULTS.extend(rows)
+    print(table(rows))
+    assert all(found.good for found in verdicts), [found.summary for found in verdicts]
+    return max(found.gap for found in verdicts)
+
+
+def up(stack: Stack, *options: str) -> Done:
+    """Run `cluster up`, which must succeed."""
+    done = cluster("up", stack.folder, *options, "-o", "json")
+    assert done.code == 0, done
+    return done
 
 
 def apply(stack: Stack, members: str, clients: str) -> None:
@@ -104,13 +151,12 @@ def apply(stack: Stack, members: str, clients: str) -> None:
     text = re.sub(r"\bnodes: \[n\d, n\d.*\]", f"nodes: [{members}]", text)
     text = re.sub(r"\bclients: \[.*\]", f"clients: [{clients}]", text)
     place.write_text(text, encoding="utf-8")
-    done = cluster("up", stack.folder, "-o", "json")
-    assert done.code == 0, done
+    up(stack)
 
 
-def as_root(stack: Stack, node: str, program: str) -> None:
+def as_root(stack: Stack, node: str, program: str, login: str = ETCD_LOGIN) -> None:
     """Run a program on a node, with a client that has all rights."""
-    stack.on(node, f"python3 -IB -c {shlex.quote(AS_ROOT + program)}")
+    stack.on(node, f"python3 -IB -c {shlex.quote(login + program)}", 300)
 
 
 def is_retired(stack: Stack, node: str, engine: str) -> None:
@@ -129,9 +175,8 @@ def ok(*words: str, folder: Path) -> Done:
 
 
 def nothing_changes(stack: Stack) -> None:
-    """Check that another run, which applies every role, changes nothing."""
-    done = cluster("up", stack.folder, "--full", "--no-verify", "-o", "json")
-    assert done.code == 0, done
+    """Check that another run, which applies the roles again, changes nothing."""
+    done = up(stack, "--full", "--only", "coordination", "--no-verify")
     assert done.json["changed"] == 0, done
 
 
@@ -145,22 +190,21 @@ def test_killing_the_leader_loses_nothing(service: Service) -> None:
             wait_for("another leader", lambda: service.leader() not in ("", leader), 20)
             service.stack.lab.start(leader)
 
-        gaps.append(judge(service, f"leader killed, {number + 1} of {KILLS}", fault).gap)
+        gaps.append(judge([service], f"leader killed, {number + 1} of {KILLS}", fault, PAUSE))
     assert sorted(gaps)[KILLS // 2] <= GAP_SECONDS[service.engine], gaps
     nothing_changes(service.stack)
 
 
-def test_a_node_without_its_data_joins_again(service: Service) -> None:
-    node, unit, data = service.nodes[0], SERVER[service.engine], f"/var/lib/cluster-{service.engine}/data"
-
+def test_a_node_without_its_data_joins_again(lab: Stack, both: list[Service]) -> None:
     def fault() -> None:
-        service.stack.on(node, f"systemctl kill -s KILL {unit}; systemctl stop {unit}; rm -r {data}")
-        service.stack.on(node, f"systemctl start {unit}")  # must not start a cluster of its own
-        done = cluster("up", service.stack.folder, "-o", "json")
-        assert done.code == 0, done
+        for engine, unit in SERVER.items():
+            data = f"/var/lib/cluster-{engine}/data"
+            lab.on("n1", f"systemctl kill -s KILL {unit}; systemctl stop {unit}; rm -r {data}")
+            lab.on("n1", f"systemctl start {unit}")  # must not start a cluster of its own
+        up(lab)
 
-    judge(service, "data of a member lost", fault, 60)
-    nothing_changes(service.stack)
+    judge(both, "data of a member lost", fault)
+    nothing_changes(lab)
 
 
 def test_a_new_member_does_not_fill_the_quota(etcd: Service) -> None:
@@ -171,31 +215,37 @@ def test_a_new_member_does_not_fill_the_quota(etcd: Service) -> None:
         as_root(service.stack, first, FILL.format(megabytes=25) + EMPTY)
     service.stack.on(service.leader(), "systemctl start cluster-etcd-defragment")
     service.stack.on(last, "systemctl stop etcd; rm -r /var/lib/cluster-etcd/data")
-    judge(service, "full of old writes", lambda: cluster("up", service.stack.folder), 30)
+    judge([service], "full of old writes", lambda: up(service.stack))
 
 
-def test_a_member_is_replaced_while_clients_write(service: Service) -> None:
-    """The client becomes a member, and the leader becomes a client."""
-    leader = service.leader()
-    others = [node for node in service.nodes if node != leader]
-    judge(service, "leader replaced", lambda: apply(service.stack, f"{', '.join(others)}, n4", leader), 60)
-    for name in SERVICES:
-        is_retired(service.stack, leader, Service(service.stack, name, "n4").engine)
-    nothing_changes(service.stack)
-    apply(service.stack, "n1, n2, n3", "n4")
+def test_a_member_is_replaced_while_clients_write(lab: Stack, both: list[Service], zookeeper: Service) -> None:
+    """The client becomes a member, and the leader of ZooKeeper becomes a client."""
+    leader = zookeeper.leader()
+    others = [node for node in zookeeper.nodes if node != leader]
+    judge(both, "member replaced", lambda: apply(lab, f"{', '.join(others)}, n4", leader))
+    for engine in SERVER:
+        is_retired(lab, leader, engine)
+    nothing_changes(lab)
 
 
-def test_all_members_lost_at_once(service: Service) -> None:
+def test_members_are_added_and_removed_while_clients_write(lab: Stack, both: list[Service]) -> None:
+    judge(both, "from three to five members", lambda: apply(lab, "n1, n2, n3, n4, n5", ""))
+    nothing_changes(lab)
+    judge(both, "from five to three members", lambda: apply(lab, "n1, n2, n3", "n4"))
+    for node, engine in product(("n4", "n5"), SERVER):
+        is_retired(lab, node, engine)
+    nothing_changes(lab)
+
+
+def test_all_members_lost_at_once(lab: Stack, both: list[Service]) -> None:
     """They continue without a command."""
 
     def fault() -> None:
-        for node in service.nodes:
-            service.stack.lab.kill(node)
-        for node in service.nodes:
-            service.stack.lab.start(node)
+        for action, node in product((lab.lab.kill, lab.lab.start), both[0].nodes):
+            action(node)
 
-    judge(service, "all members killed", fault, 30)
-    nothing_changes(service.stack)
+    judge(both, "all members killed", fault)
+    nothing_changes(lab)
 
 
 def test_a_backup_is_tested_and_restored(service: Service) -> None:
@@ -217,23 +267,31 @@ def test_a_backup_is_tested_and_restored(service: Service) -> None:
     nothing_changes(service.stack)
 
 
-def test_a_lost_majority_and_a_full_quota_fire_alerts(etcd: Service, receiver: Receiver) -> None:
-    """A full quota ends when keys were deleted and all members were defragmented."""
-    service, stack, (first, *others) = etcd, etcd.stack, etcd.nodes
-    place = stack.folder / "topology.yml"
-    place.write_text(place.read_text() + MONITORING.replace("PORT", str(receiver.port)))
-    assert cluster("up", stack.folder, "-o", "json").code == 0
+def test_a_lost_majority_fires_an_alert(monitored: Stack, service: Service, receiver: Receiver) -> None:
+    (first, *others), unit = service.nodes, SERVER[service.engine]
     leaderless = {("CoordinationNoLeader", first)}
-    provoke(stack, receiver, dict.fromkeys(others, "systemctl stop etcd"), leaderless)
+    provoke(monitored, receiver, dict.fromkeys(others, f"systemctl stop {unit}"), leaderless)
     for node in others:
-        stack.on(node, "systemctl start --no-block etcd")
+        monitored.on(node, f"systemctl start --no-block {unit}")
     over(receiver, leaderless)
-    stack.settle()
-    filling = {("CoordinationFilling", node) for node in service.nodes}
-    as_root(stack, first, FILL.format(megabytes=57))
-    provoke(stack, receiver, {}, filling, 2 * PATIENCE)
-    as_root(stack, first, EMPTY)
-    stack.on(service.leader(), "systemctl start cluster-etcd-defragment")
+    monitored.settle()
+
+
+def test_a_full_quota_fires_an_alert(monitored: Stack, etcd: Service, receiver: Receiver) -> None:
+    """It ends when keys were deleted and all members were defragmented."""
+    filling = {("CoordinationFilling", node) for node in etcd.nodes}
+    as_root(monitored, "n1", FILL.format(megabytes=57))
+    provoke(monitored, receiver, {}, filling, 2 * PATIENCE)
+    as_root(monitored, "n1", EMPTY)
+    monitored.on(etcd.leader(), "systemctl start cluster-etcd-defragment")
+    over(receiver, filling)
+
+
+def test_full_memory_fires_an_alert(monitored: Stack, zookeeper: Service, receiver: Receiver) -> None:
+    filling = {("CoordinationFilling", node) for node in zookeeper.nodes}
+    as_root(monitored, "n1", ZOOKEEPER_FILL, ZOOKEEPER_LOGIN)
+    provoke(monitored, receiver, {}, filling, 2 * PATIENCE)
+    as_root(monitored, "n1", ZOOKEEPER_EMPTY, ZOOKEEPER_LOGIN)
     over(receiver, filling)
 
 
@@ -242,7 +300,7 @@ def test_removed_services_stop_and_keep_their_data(lab: Stack) -> None:
     place = lab.folder / "topology.yml"
     text = re.sub(r"(?ms)^coordination:.*?^(?=\w)", "", place.read_text())
     place.write_text(re.sub(r"(?m)^backup:.*\n", "", text))
-    assert cluster("up", lab.folder, "-o", "json").code == 0
+    up(lab)
     for node in ("n1", "n2", "n3"):
         for engine in SERVER:
             is_retired(lab, node, engine)

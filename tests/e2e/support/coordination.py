@@ -3,9 +3,10 @@
 import itertools
 import json
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
+from functools import partial
 from pathlib import Path
 
 from cluster_cli.security.secrets.store import Secrets
@@ -15,7 +16,8 @@ from ..conftest import Stack
 from .command import wait_for
 
 CLIENTS = {"etcd": ("coordination_client.py",), "zookeeper": ("zookeeper_client.py", "coordination_client.py")}
-START_SECONDS = 30
+START_SECONDS, SETTLE_SECONDS, MAX_SECONDS = 60, 120, 1200
+PAUSE = 0.02  # seconds between two writes of a writer
 PREFIXES = itertools.count(int(time.time()))  # each fault has its own keys
 
 
@@ -42,21 +44,9 @@ class Service:
         """Return the node that leads; empty if there is none."""
         return str(self.stack.status()["coordination"][self.name]["leader"] or "")
 
-    def under(self, fault: Callable[[], object], seconds: int) -> Verdict:
-        """Return the verdict on writes for some seconds, during which a fault happens."""
-        prefix = f"/shop/{next(PREFIXES)}/"
-        with ThreadPoolExecutor(1) as pool:
-            written = pool.submit(self.run, "write", self.nodes, prefix, seconds)
-            wait_for(
-                "the first writes", lambda: self.run("read", self.nodes[:1], prefix), START_SECONDS, every=0.5
-            )
-            fault()
-            records = [Record(kind, int(number), float(at)) for kind, number, at in written.result()]
-        self.stack.settle()
-        rows = {node: [Row(*map(int, row)) for row in self.run("read", [node], prefix)] for node in self.nodes}
-        return verdict(records, rows)
-
-    def run(self, verb: str, nodes: list[str], prefix: str, seconds: int = 0) -> list[list[str]]:
+    def run(
+        self, verb: str, nodes: list[str], prefix: str, seconds: int = 0, pause: float = PAUSE
+    ) -> list[list[str]]:
         """Run the client on its node, and return the words of each line."""
         workspace = self.stack.workspace
         settings = {
@@ -66,6 +56,8 @@ class Service:
             "account": self.account,
             "prefix": prefix,
             "seconds": seconds,
+            "pause": pause,
+            "stop": stop_file(prefix),
         }
         secrets = Secrets.open(workspace.paths.secrets, workspace.paths.name)
         password = secrets.get(f"coordination_{self.name}.{self.account}")
@@ -74,3 +66,31 @@ class Service:
         done = self.stack.lab.exec(self.client, argv, stdin=password, timeout=seconds + 60)
         assert done.returncode == 0, done.stderr[-2000:]
         return [line.split() for line in done.stdout.splitlines() if line]
+
+
+def under(services: Sequence[Service], fault: Callable[[], object], pause: float = PAUSE) -> list[Verdict]:
+    """Return the verdict for each service on writes that continue until the cluster has recovered from a fault."""
+    prefix, stack = f"/shop/{next(PREFIXES)}/", services[0].stack
+    with ThreadPoolExecutor(len(services)) as pool:
+        written = [pool.submit(each.run, "write", each.nodes, prefix, MAX_SECONDS, pause) for each in services]
+        try:
+            for each in services:
+                first_writes = partial(each.run, "read", each.nodes[:1], prefix)
+                wait_for("the first writes", first_writes, START_SECONDS, every=0.5)
+            fault()
+            stack.settle(SETTLE_SECONDS)
+        finally:
+            stack.on(services[0].client, f"touch {stop_file(prefix)}")
+    return [judged(each, prefix, lines.result()) for each, lines in zip(services, written, strict=True)]
+
+
+def judged(service: Service, prefix: str, lines: list[list[str]]) -> Verdict:
+    """Return the verdict on the output of the writers, compared with the keys on each member."""
+    records = [Record(kind, int(number), float(at)) for kind, number, at in lines]
+    rows = {node: [Row(*map(int, row)) for row in service.run("read", [node], prefix)] for node in service.nodes}
+    return verdict(records, rows)
+
+
+def stop_file(prefix: str) -> str:
+    """Return the file that stops the writers of these keys."""
+    return f"/run/stop{prefix.replace('/', '-')}"

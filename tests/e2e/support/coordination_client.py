@@ -3,8 +3,9 @@
     write   print a line for each write: ok, unknown or refused; its number; and the monotonic time
     read    print a line for each key: number, writer, sequence
 
-The arguments are the verb and the settings as JSON: addresses, certificate (a directory), account, prefix and
-seconds. The password is the standard input.
+The arguments are the verb and the settings as JSON: addresses, certificate (a directory), account, prefix,
+seconds, pause (between two writes) and stop (a file that ends the writes earlier). The password is the standard
+input.
 """
 
 import base64
@@ -16,9 +17,10 @@ import threading
 import time
 from collections.abc import Iterator
 from contextlib import suppress
+from pathlib import Path
 from typing import Any
 
-WRITERS, PAUSE, ATTEMPTS = 16, 0.02, 6
+WRITERS, ATTEMPTS = 16, 6
 ANSWER_SECONDS, LOGIN_SECONDS = 1.0, 10.0  # a password is slow to check
 SPAN = 10**12  # as in verdict.py
 AUTHORITY = "/etc/cluster/certificates/ca.pem"
@@ -82,7 +84,7 @@ def write(client: Etcd, writer: int, over: float, lines: list[str]) -> None:
     """Write keys one after the other. After a failure, continue with the next member."""
     member, sequence, connection = writer, 0, None
     addresses = client.settings["addresses"]
-    while time.monotonic() < over:
+    while time.monotonic() < over and not Path(client.settings["stop"]).exists():
         sequence += 1
         number, kind = (writer + 1) * SPAN + sequence, "refused"
         try:
@@ -93,7 +95,7 @@ def write(client: Etcd, writer: int, over: float, lines: list[str]) -> None:
         except client.errors:
             member, connection = member + 1, None
         lines.append(f"{kind} {number} {time.monotonic():.3f}")
-        time.sleep(PAUSE)
+        time.sleep(client.settings["pause"])
 
 
 def main() -> None:
