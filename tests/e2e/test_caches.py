@@ -50,6 +50,17 @@ monitoring:
   receivers:
     here: {webhook: {url: "http://NETWORK.1:PORT/hook", token: hook_token}}
 """.replace("NETWORK", NETWORK)
+# Makes a replica connect to its primary with an account that does not exist.
+WRONG_ACCOUNT = """python3 -IB -c '
+import sys
+sys.path.insert(0, "/usr/local/lib/cluster/redis")
+from cluster_node.redis.connection import Connection
+from cluster_node.redis.settings import read_settings
+settings = read_settings()
+with Connection(settings.login, settings.address, settings.port) as server:
+    server.call("CONFIG", "SET", "masteruser", "nobody")
+    server.call("CLIENT", "KILL", "TYPE", "master")
+'"""
 TABLE: list[tuple[str, ...]] = []
 
 
@@ -228,6 +239,22 @@ def killed_after_blocked_sentinels(cache: Cache) -> Callable[[Writers], object]:
     return fault
 
 
+def killed_beside_blocked_replicas(cache: Cache) -> Callable[[Writers], object]:
+    """Kill the primary's process while the replicas do not answer, as on an overloaded machine."""
+
+    def fault(_: Writers) -> None:
+        node = cache.primary()
+        replicas = [each for each in NODES if each != node]
+        for each in replicas:
+            cache.stack.on(each, "systemctl kill --signal=STOP cluster-cache")
+        cache.stack.on(node, "systemctl kill --signal=KILL cluster-cache")
+        time.sleep(AWAY_SECONDS)
+        for each in replicas:
+            cache.stack.on(each, "systemctl kill --signal=CONT cluster-cache")
+
+    return fault
+
+
 FAULTS = {
     "node killed": killed,
     "server killed -9": server_killed,
@@ -273,6 +300,39 @@ def test_sentinels_replace_the_primary_soon_after_they_were_blocked(cache: Cache
     """By default, they would wait for 30 seconds."""
     found = cache.under("blocked Sentinels, node killed", killed_after_blocked_sentinels(cache))
     assert found.gap <= 2 * GAP_SECONDS
+
+
+@only_in_drills
+def test_a_restarted_primary_waits_for_blocked_replicas(cache: Cache) -> None:
+    """They have writes that are not on its disk."""
+    cache.under("blocked replicas, server killed -9", killed_beside_blocked_replicas(cache))
+    changes_nothing(cache)
+
+
+@only_in_drills
+def test_the_cache_starts_after_a_power_loss_of_all_nodes(cache: Cache) -> None:
+    """The former primary does not wait for a node that does not return."""
+    cache.ready()
+    last = next(node for node in reversed(NODES) if node != cache.primary())
+    for node in NODES:
+        cache.stack.lab.kill(node)
+    for node in NODES:
+        if node != last:
+            cache.stack.lab.start(node)
+    with Writers(VIP, PORT, cache.login):
+        cache.stack.lab.start(last)
+    cache.ready()
+    changes_nothing(cache)
+
+
+@only_in_drills
+def test_a_disconnected_replica_fires_an_alert(cache: Cache, receiver: Receiver) -> None:
+    cache.ready()
+    node = next(each for each in NODES if each != cache.primary())
+    wanted = {("CacheReplicaDisconnected", node)}
+    provoke(cache.stack, receiver, {node: WRONG_ACCOUNT}, wanted, 2 * PATIENCE)
+    cache.stack.on(node, "systemctl restart cluster-cache")  # as the page about alerts advises
+    over(receiver, wanted)
 
 
 @only_in_drills
