@@ -24,6 +24,10 @@ class AnswerError(RefusedError):
     """An error that a server returned instead of a result."""
 
 
+class UnreachableError(OSError):
+    """A node neither accepts nor refuses a connection: it is off or disconnected."""
+
+
 class Client:
     """Commands over a connected socket."""
 
@@ -72,6 +76,16 @@ class Client:
         return text
 
 
+def connect(address: str, port: int, seconds: float) -> socket.socket:
+    """Return a TCP connection. Raises ConnectionRefusedError if no program listens, or UnreachableError."""
+    try:
+        return socket.create_connection((address, port), seconds)
+    except ConnectionRefusedError:
+        raise
+    except OSError as error:
+        raise UnreachableError(*error.args) from error
+
+
 class Connection(Client):
     """A connection over TLS that is logged in.
 
@@ -80,7 +94,7 @@ class Connection(Client):
 
     def __init__(self, login: Login, address: str, port: int, seconds: float = SECONDS) -> None:
         context = ssl.create_default_context(cafile=login.authority)
-        plain = socket.create_connection((address, port), seconds)
+        plain = connect(address, port, seconds)
         try:
             super().__init__(context.wrap_socket(plain, server_hostname=address))
         except OSError:

@@ -1,11 +1,14 @@
 """Steps before the server and Sentinel start, so that a returning node never replaces newer data."""
 
 import time
+from collections.abc import Mapping
+from enum import Enum
 from pathlib import Path
 
 from cluster_node.base.errors import RefusedError
+from cluster_node.redis.connection import UnreachableError
 from cluster_node.redis.conversion import take_over
-from cluster_node.redis.sentinels import on_all, primary
+from cluster_node.redis.sentinels import on_all, primary, view
 from cluster_node.redis.servers import server
 from cluster_node.redis.settings import Settings
 from cluster_node.redis.state_files import (
@@ -23,34 +26,77 @@ from cluster_node.redis.state_files import (
 FAILOVER_SECONDS, PERIOD = 60.0, 0.2
 
 
-def choose_role(settings: Settings) -> None:
-    """Make the server a replica if another node is the primary.
+class Peer(Enum):
+    """The state of another server, seen from a former primary. The values are for messages."""
 
-    A primary that crashed waits for the failover, because its replicas can have writes that are not on its disk.
-    Raises RefusedError if no failover happens within a minute.
-    """
-    deadline = time.monotonic() + FAILOVER_SECONDS
-    while (chosen := primary(settings)) == settings.address and has_successor(settings):
-        if time.monotonic() > deadline:
-            raise RefusedError(
-                "the replicas have newer data than this server, which was the primary, and the Sentinels have not "
-                "chosen another primary. Next: start the other nodes with Sentinel"
-            )
-        time.sleep(PERIOD)
-    take_over(settings)
+    NOT_AHEAD = "does not run, or has not followed this server since it started"
+    AHEAD = "is a replica of this server"
+    SILENT = "runs and does not answer"
+    UNREACHABLE = "is unreachable"
+
+
+def choose_role(settings: Settings) -> None:
+    """Make the server a replica if another node is the primary."""
     path = Path(settings.state, SERVER)
+    chosen = wait_for_primary(settings, followed(read_lines(path)) or settings.address)
+    take_over(settings)
     lines = read_lines(path)
     kept = lines if has_log(settings) else [line for line in lines if not line.startswith(LOG)]
-    wanted = following(kept, settings, chosen or followed(lines) or settings.address)
+    wanted = following(kept, settings, chosen)
     if wanted != lines:
         write_lines(settings, path, wanted)
 
 
-def has_successor(settings: Settings) -> bool:
-    """Return whether a replica was connected to this server, and has been running since then."""
-    others = {node: address for node, address in settings.servers.items() if address != settings.address}
-    servers = on_all(others, lambda address: server(settings, address)).values()
-    return any(each.follows == settings.address and each.synced for each in servers)
+def wait_for_primary(settings: Settings, last: str) -> str:
+    """Return the address of the primary. last: the one to assume if no Sentinel answers.
+
+    A primary that crashed waits for the failover, because its replicas can have writes that are not on its disk.
+    If it started, they would copy its older data. Raises RefusedError if no failover happens within a minute.
+    """
+    deadline = time.monotonic() + FAILOVER_SECONDS
+    while (chosen := primary(settings) or last) == settings.address and (peers := possibly_ahead(settings)):
+        if time.monotonic() > deadline:
+            states = "; ".join(f"{node} {state.value}" for node, state in peers.items())
+            raise RefusedError(
+                f"this server was the primary, and other nodes may have newer data: {states}. The Sentinels have "
+                "not chosen another primary. Next: start cluster-cache and cluster-sentinel on the other nodes"
+            )
+        time.sleep(PERIOD)
+    return chosen
+
+
+def possibly_ahead(settings: Settings) -> dict[str, Peer]:
+    """Return the other servers that may have writes that this one lacks, by node.
+
+    Unreachable ones count only if no other node is reachable. Otherwise, one lost node would stop the cache.
+    """
+    peers = on_all(others(settings, settings.servers), lambda address: peer(settings, address))
+    if set(peers.values()) == {Peer.UNREACHABLE} and not reaches_a_sentinel(settings):
+        return peers
+    return {node: state for node, state in peers.items() if state in (Peer.AHEAD, Peer.SILENT)}
+
+
+def peer(settings: Settings, address: str) -> Peer:
+    """Return the state of another server. The kernel accepts connections also for one that is overloaded."""
+    try:
+        state = server(settings, address)
+    except ConnectionRefusedError:
+        return Peer.NOT_AHEAD
+    except UnreachableError:
+        return Peer.UNREACHABLE
+    except (OSError, RefusedError):
+        return Peer.SILENT
+    return Peer.AHEAD if state.follows == settings.address and state.synced else Peer.NOT_AHEAD
+
+
+def reaches_a_sentinel(settings: Settings) -> bool:
+    """Return whether the Sentinel of another node answers."""
+    return bool(on_all(others(settings, settings.sentinels), lambda address: view(settings, address)))
+
+
+def others(settings: Settings, addresses: Mapping[str, str]) -> dict[str, str]:
+    """Return these addresses without that of this node."""
+    return {node: address for node, address in addresses.items() if address != settings.address}
 
 
 def forget_removed_nodes(settings: Settings) -> None:

@@ -1,14 +1,18 @@
 """The role of a server that starts."""
 
+import socket
+from dataclasses import replace
+from functools import partial
 from pathlib import Path
 
 import pytest
 
 from cluster_node.base.errors import RefusedError
 from cluster_node.redis import start
-from cluster_node.redis.servers import Server
+from cluster_node.redis.connection import AnswerError, UnreachableError
+from cluster_node.redis.servers import Server, server
 from cluster_node.redis.settings import Settings
-from tests.unit.cluster_node.redis.test_state_files import C1, C2, NODES
+from tests.unit.cluster_node.redis.test_state_files import C1, C2, C3, NODES, SETTINGS
 
 
 def chosen(
@@ -49,7 +53,44 @@ def test_a_primary_does_not_start_without_a_majority(monkeypatch: pytest.MonkeyP
 
 def test_a_server_starts_without_sentinels(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
     """All nodes are new, or all of them start at the same time."""
-    assert chosen(monkeypatch, tmp_path, [""], synced=True) == "appendonly yes\n"
+    assert chosen(monkeypatch, tmp_path, [""], synced=False) == "appendonly yes\n"
+
+
+def test_a_primary_waits_for_its_replicas_if_no_sentinel_answers(
+    monkeypatch: pytest.MonkeyPatch, tmp_path: Path
+) -> None:
+    assert chosen(monkeypatch, tmp_path, ["", "", C2], synced=True) == f"appendonly yes\nreplicaof {C2} 6379\n"
+
+
+@pytest.mark.parametrize(
+    ("errors", "sentinel", "awaited"),
+    [
+        ((TimeoutError(), TimeoutError()), True, ["c2", "c3"]),
+        ((ConnectionRefusedError(), TimeoutError()), True, ["c3"]),
+        ((AnswerError("max number of clients reached"), UnreachableError()), True, ["c2"]),
+        ((UnreachableError(), UnreachableError()), False, ["c2", "c3"]),
+        ((UnreachableError(), UnreachableError()), True, []),
+        ((ConnectionRefusedError(), UnreachableError()), False, []),
+        ((ConnectionRefusedError(), ConnectionRefusedError()), False, []),
+    ],
+)
+def test_which_replicas_without_an_answer_are_awaited(
+    monkeypatch: pytest.MonkeyPatch, errors: tuple[Exception, ...], sentinel: bool, awaited: list[str]
+) -> None:
+    def failing(_: Settings, address: str) -> Server:
+        raise errors[(C2, C3).index(address)]
+
+    monkeypatch.setattr(start, "server", failing)
+    monkeypatch.setattr(start, "reaches_a_sentinel", lambda _: sentinel)
+    assert list(start.possibly_ahead(SETTINGS)) == awaited
+
+
+def test_a_blocked_server_differs_from_a_stopped_one(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(start, "server", partial(server, seconds=0.05))
+    with socket.create_server(("127.0.0.1", 0)) as blocked:
+        settings = replace(SETTINGS, port=blocked.getsockname()[1])
+        assert start.peer(settings, "127.0.0.1") is start.Peer.SILENT
+    assert start.peer(settings, "127.0.0.1") is start.Peer.NOT_AHEAD
 
 
 def test_a_server_without_a_log_reads_its_snapshot(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
