@@ -77,7 +77,10 @@ class Cache(Model):
     backup: bool = Field(
         default=False, description="Whether backup nodes keep snapshots of the data, and test them."
     )
-    accounts: dict[AccountName, CacheAccount] = Field(default={}, description="Accounts of applications, by name.")
+    accounts: dict[AccountName, CacheAccount] = Field(
+        default={}, description="Accounts of applications, by name. Without any, memcached needs no login."
+    )
+    tls: bool = Field(default=False, description="Whether memcached uses TLS. The other engines always do.")
 
     @property
     def service_port(self) -> int:

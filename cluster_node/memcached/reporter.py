@@ -1,12 +1,14 @@
 """Write metrics of Memcached to a file that node_exporter reads.
 
-Usage: memcached-reporter CACHE ADDRESS PORT SECONDS FILE
+Usage: memcached-reporter SECONDS FILE
 """
 
-import socket
 import sys
 
+from cluster_node.base.errors import RefusedError
 from cluster_node.base.reporter import report
+from cluster_node.memcached.client import session
+from cluster_node.memcached.settings import Settings, read_settings
 
 METRICS = {  # names of statistics (protocol.txt, "General-purpose statistics") by the names of their metrics
     "clients": "curr_connections",
@@ -20,19 +22,21 @@ METRICS = {  # names of statistics (protocol.txt, "General-purpose statistics") 
 
 def main() -> None:
     """Write the metrics again and again."""
-    cache, address, port, seconds, path = sys.argv[1:]
-    report(path, int(seconds), lambda: text(cache, statistics(address, int(port))))
+    report(sys.argv[2], int(sys.argv[1]), measure)
 
 
-def statistics(address: str, port: int) -> dict[str, str]:
+def measure() -> str:
+    """Return the current metrics. The settings are read each time, because accounts change without a restart."""
+    settings = read_settings()
+    return text(settings.cache, statistics(settings))
+
+
+def statistics(settings: Settings) -> dict[str, str]:
     """Return the statistics of the server; empty if it does not answer."""
     try:
-        with socket.create_connection((address, port), 2) as connection, connection.makefile("rw") as file:
-            file.write("stats\r\nquit\r\n")
-            file.flush()
-            rows = (line.split() for line in file)
-            return {row[1]: row[2] for row in rows if len(row) == 3 and row[0] == "STAT"}
-    except OSError:
+        with session(settings) as client:
+            return client.statistics()
+    except (OSError, RefusedError):
         return {}
 
 

@@ -3,6 +3,7 @@
 `make test` runs a part. `make drill` runs all faults, and measures what is lost without a confirmation.
 """
 
+import shlex
 import time
 from collections.abc import Callable, Iterator
 from contextlib import suppress
@@ -41,6 +42,23 @@ caches:
     backup: true
     accounts: {{shop: {{}}}}
 backup: {{nodes: [bak1]}}
+"""
+MEMCACHED = """\
+  pages: {engine: memcached, nodes: [c1], memory: 64m, tls: true}
+  parts: {engine: memcached, nodes: [c2], memory: 64m, tls: true, accounts: {shop: {}}}
+  plain: {engine: memcached, nodes: [c3], memory: 64m}
+"""
+# Runs a statement with a client of Memcached on its node, and prints the error if there is one.
+MEMCACHED_CLIENT = """
+import sys
+sys.path.insert(0, "/usr/local/lib/cluster/memcached")
+from cluster_node.memcached.client import connection, session
+from cluster_node.memcached.settings import read_settings
+try:
+    with session(read_settings()) as client, connection(read_settings()) as connected:
+        print({})
+except Exception as error:
+    print(error)
 """
 MONITORING = """
 monitoring:
@@ -130,7 +148,8 @@ def print_table() -> None:
 @pytest.fixture(scope="module")
 def cache(receiver: Receiver, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Cache]:
     folder = tmp_path_factory.mktemp("caches")
-    lab = stand(receiver, folder, TOPOLOGY + MONITORING) if DRILL else running(folder, TOPOLOGY)
+    whole = TOPOLOGY.replace("backup: {nodes", f"{MEMCACHED}backup: {{nodes") + MONITORING
+    lab = stand(receiver, folder, whole) if DRILL else running(folder, TOPOLOGY)
     with lab as stack:
         yield Cache(stack, login(stack))
         print_table()
@@ -181,6 +200,11 @@ def restored(cache: Cache, value: str) -> None:
         cache.ready()
         assert cache.call("GET", "kept") == expected
     run(cache, "restore", "sessions", "--delete-previous", "--yes")
+
+
+def memcached(cache: Cache, node: str, expression: str) -> str:
+    """Return the value of an expression with a client of Memcached on a node, or its error."""
+    return cache.stack.on(node, f"python3 -IB -c {shlex.quote(MEMCACHED_CLIENT.format(expression))}").strip()
 
 
 def killed(cache: Cache) -> Callable[[Writers], object]:
@@ -360,7 +384,34 @@ def test_faults_fire_alerts(cache: Cache, receiver: Receiver) -> None:
 
 
 @only_in_drills
+def test_a_frozen_memcached_fires_an_alert(cache: Cache, receiver: Receiver) -> None:
+    wanted = {("CacheServerDown", node) for node in NODES}
+    provoke(cache.stack, receiver, dict.fromkeys(NODES, "systemctl kill --signal=STOP memcached"), wanted)
+    for node in NODES:
+        cache.stack.on(node, "systemctl kill --signal=CONT memcached")
+    over(receiver, wanted)
+
+
+@only_in_drills
+def test_memcached_keeps_its_keys_when_its_accounts_change(cache: Cache) -> None:
+    secret = cluster("secrets", "show", "memcached_parts.shop", "-C", cache.stack.folder).out.strip()
+    old_login = f"client.log_in('shop', {secret!r}) or 'accepted'"
+    assert memcached(cache, "c2", old_login) == "accepted"
+    memcached(cache, "c2", "client.set('kept', 'yes', 3600)")
+    topology = cache.stack.folder / "topology.yml"
+    topology.write_text(topology.read_text().replace("true, accounts: {shop:", "true, accounts: {store:"))
+    up(cache.stack, "--only", "caches")
+    assert memcached(cache, "c2", "client.get('kept')") == "yes"
+    assert "Auth failure" in memcached(cache, "c2", old_login)
+
+
+@only_in_drills
 def test_a_password_and_the_certificates_change(cache: Cache) -> None:
+    """Memcached without accounts keeps its keys."""
+    serial = "connected.getpeercert()['serialNumber']"
+    before = {node: memcached(cache, node, serial) for node in ("c1", "c2")}
+    memcached(cache, "c1", "client.set('kept', 'yes', 3600)")
+
     def change(_: Writers) -> None:
         for words in (
             ("secrets", "rotate", cache_account("sessions", CLUSTER_ACCOUNT)),
@@ -370,6 +421,8 @@ def test_a_password_and_the_certificates_change(cache: Cache) -> None:
             assert done.code == 0, done
 
     assert cache.under("password and certificates", change).gap <= SWITCHOVER_SECONDS * BUSY
+    assert all(int(memcached(cache, node, serial), 16) != int(old, 16) for node, old in before.items())
+    assert memcached(cache, "c1", "client.get('kept')") == "yes"
 
 
 @only_in_drills

@@ -3,6 +3,7 @@
 from collections.abc import Iterator
 
 from cluster_cli.contract.alerts import NOT_URGENT, Alert, absent, urgent_seconds
+from cluster_cli.services.caches.memcached import found_caches
 from cluster_cli.services.caches.variables import redis_caches
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.monitoring import Monitoring
@@ -13,6 +14,11 @@ FULL_PERCENT = 90
 def alerts(topology: Topology, monitoring: Monitoring) -> Iterator[Alert]:
     """Yield the alerts about servers, failover and memory."""
     now, caches = urgent_seconds(monitoring), redis_caches(topology)
+    metrics = {"cluster_cache_up": caches, "cluster_memcached_up": found_caches(topology)}
+    if down := " or ".join(f"{metric} == 0" for metric, used in metrics.items() if used):
+        yield Alert(
+            "CacheServerDown", down, "critical", "the server of cache <cache> on <instance> does not answer", now
+        )
     if not caches:
         return
     yield Alert(
@@ -20,13 +26,6 @@ def alerts(topology: Topology, monitoring: Monitoring) -> Iterator[Alert]:
         absent("cluster_cache_primary", "cache", caches),
         "critical",
         "no node of cache <cache> takes writes",
-        now,
-    )
-    yield Alert(
-        "CacheServerDown",
-        "cluster_cache_up == 0",
-        "critical",
-        "the server of cache <cache> on <instance> does not answer",
         now,
     )
     yield Alert(

@@ -59,9 +59,17 @@ def names_are_free(topology: Topology) -> Iterator[Problem]:
                 yield Problem(("caches", name, "accounts", account), what, "give it another name")
 
 
+def tls_is_not_turned_off(topology: Topology) -> Iterator[Problem]:
+    """Report `tls: false`, which only Memcached supports."""
+    for name, cache in redis_caches(topology).items():
+        if "tls" in cache.model_fields_set and not cache.tls:
+            yield Problem(("caches", name, "tls"), f"{cache.engine} always uses TLS", "remove it")
+
+
 RULES = (
     sentinels_form_a_majority,
     one_cache_per_node,
     nodes_have_the_engine,
     names_are_free,
+    tls_is_not_turned_off,
 )

@@ -44,7 +44,7 @@ def redis_on_node(cluster: Cluster, node: str) -> Iterator[Role]:
 
 
 def certificates(topology: Topology, node: str) -> Iterator[Certificate]:
-    """Yield the certificate of a node, which is also valid for the load balancer that forwards connections."""
+    """Yield the certificates of a node. That of Redis or Valkey is also valid for its load balancer."""
     if node in caches_by_node(topology):
         _, cache = caches_by_node(topology)[node]
         balancer = topology.load_balancers.get(cache.through or "")
@@ -53,6 +53,7 @@ def certificates(topology: Topology, node: str) -> Iterator[Certificate]:
     if any(node in balancer.nodes for balancer in balancers(topology)):
         # With a certificate, the node also gets the CA certificate that its health checks need.
         yield Certificate("cache-checks", usage="client")
+    yield from memcached.certificates(topology, node)
 
 
 def balancers(topology: Topology) -> Iterator[LoadBalancer]:
@@ -76,7 +77,7 @@ CACHES = Service(
     frontends=frontends,
     listeners=listeners,
     certificates=certificates,
-    secrets=SECRETS,
+    secrets=(*SECRETS, memcached.SECRET),
     members=members,
     alerts=alerts,
     status=(STATUS,),

@@ -227,6 +227,7 @@ caches: # Redis or Valkey: a primary, its replicas, and Sentinels that promote a
     backup: true # backup nodes keep snapshots, and test them
     accounts: # `cluster secrets show cache_sessions.shop` shows the password
       shop: {keys: ["*"], rights: write} # or read; or owner, which also allows listing and deleting all keys
+  # pages: {engine: memcached, nodes: [web1, web2], tls: true} # independent servers; with `accounts`, clients log in
 
 shares: # files that several nodes read and write
   uploads:

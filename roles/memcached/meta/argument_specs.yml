@@ -15,6 +15,19 @@ argument_specs:
       memcached_memory_megabytes:
         type: int
         description: Maximum size of the data, in MiB. The least recently used keys are deleted first.
+      memcached_accounts:
+        type: list
+        elements: dict
+        description: Accounts for SASL. Without any, clients do not log in.
+        options:
+          name: {type: str, required: true, description: Name of the account.}
+          secret: {type: str, required: true, description: Name of the secret with its password.}
+      memcached_certificate:
+        type: str
+        description: Directory with cert.pem and key.pem; empty for no TLS.
+      memcached_authority:
+        type: str
+        description: File with the root certificate.
       memcached_metrics_seconds:
         type: int
         description: Seconds between two measurements for node_exporter; 0 for none.

@@ -2,11 +2,11 @@
 - name: Run Memcached
   cluster.core.service_config:
     service: memcached
-    restart_config: ["{{ __memcached_drop_in }}"]
+    config: "{{ [__memcached_settings] + ([] if memcached_accounts else __memcached_certificates) }}"
+    # With accounts, a running server cannot load a certificate.
+    restart_config: "{{ [__memcached_drop_in] + (__memcached_certificates if memcached_accounts else []) }}"
     helpers: ["{{ __memcached_restart }}"]
-    reload: false
-    healthy: >-
-      python3 -c 'import socket; socket.create_connection(("{{ memcached_address }}", {{ memcached_port }}), 1)'
+    healthy: "{{ __memcached_run }} check"
 
 - name: Report metrics
   cluster.core.service_config:

@@ -1,5 +1,13 @@
 ---
 __memcached_packages: [memcached]
+__memcached_sasl_packages: [libsasl2-modules, sasl2-bin]
+__memcached_folder: /etc/cluster/memcached
+__memcached_settings: "{{ __memcached_folder }}/node.json"
+__memcached_program: /usr/local/lib/cluster/memcached
+__memcached_run: /usr/bin/python3 -IB {{ __memcached_program }}
+__memcached_certificates: "{{ [memcached_certificate] if memcached_certificate else [] }}"
+__memcached_sasl_option: " --enable-sasl"
+__memcached_tls_options: " --enable-ssl -o ssl_chain_cert={{ memcached_certificate }}/cert.pem,ssl_key={{ memcached_certificate }}/key.pem"
 __memcached_drop_in: /etc/systemd/system/memcached.service.d/50-cluster.conf
 # Separate, because a change of the other file restarts memcached, which empties the cache.
 __memcached_restart: /etc/systemd/system/memcached.service.d/60-restart.conf
@@ -7,7 +15,7 @@ __memcached_reporter: cluster-memcached-metrics
 __memcached_reporter_unit: /etc/systemd/system/cluster-memcached-metrics.service
 __memcached_reporter_program: /usr/local/lib/cluster/memcached-reporter
 
-# Restrictions of both units. They run as the account of the package, and write nothing.
+# Restrictions of both units. They run as the account of the package, and write only to /run.
 __memcached_sandbox: |-
   User=memcache
   Group=memcache

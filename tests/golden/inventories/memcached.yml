@@ -9,3 +9,4 @@ nodes:
 caches:
   sessions: {nodes: [c1, c2, c3]}
   pages: {engine: memcached, nodes: [c1, c2], memory: 256m}
+  fragments: {engine: memcached, nodes: [c3], tls: true, accounts: {shop: {}}}

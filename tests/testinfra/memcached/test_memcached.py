@@ -1,43 +1,67 @@
 """Tests of Memcached: every node of the cluster can store and read a key."""
 
+import json
+
 import sandbox
 import units
 
 from cluster_cli.nodes.collect import Program
 
-# Stores a key on every server of the cache, and reads it.
+# Stores a key and reads it. Then it tries the same without a part of the settings.
 CLIENT = """
-import socket, sys
-for server in sys.argv[1:]:
-    address, port = server.split(":")
-    with socket.create_connection((address, int(port)), 3) as connection, connection.makefile("rw") as file:
-        file.write("set cluster-verify 0 60 7\\r\\nwritten\\r\\nget cluster-verify\\r\\nquit\\r\\n")
-        file.flush()
-        print(server, *file.read().split())
+import json, sys
+from dataclasses import replace
+sys.path.insert(0, "/usr/local/lib/cluster/memcached")
+from cluster_node.base.errors import RefusedError
+from cluster_node.memcached.client import session
+from cluster_node.memcached.settings import read_settings
+def attempt(settings):
+    try:
+        with session(settings) as client:
+            client.set("cluster-verify", "written", 60)
+            return client.get("cluster-verify")
+    except (OSError, RefusedError) as error:
+        return str(error)
+settings = read_settings()
+print(json.dumps({
+    "complete": attempt(settings),
+    "anonymous": attempt(replace(settings, accounts={})),
+    "wrong password": attempt(replace(settings, accounts=dict.fromkeys(settings.accounts, "wrong"))),
+    "plain": attempt(replace(settings, authority="", accounts=dict.fromkeys(settings.accounts, "wrong"))),
+}))
 """
-
-
-def server(node):
-    """Return the address and port of a node's server."""
-    return f"{node.vars['memcached_address']}:{node.vars['memcached_port']}"
 
 
 COLLECT = {
     "service": units.state("memcached"),
     "sandbox": sandbox.ask("memcached"),
     "account": units.account("memcached"),
-    "client": lambda node: Program(CLIENT, (server(node),)),
+    "client": Program(CLIENT, ()),
     "elsewhere": lambda node: f"ss -Hltun 'sport = :{node.vars['memcached_port']}' | wc -l",
 }
+
+
+def answers(observed):
+    """Return the results of the client."""
+    assert observed["client"].rc == 0, observed["client"].stderr[-1000:]
+    return json.loads(observed["client"].stdout)
 
 
 def test_service_runs_and_starts_at_boot(observed):
     assert observed["service"].stdout.split() == ["active", "enabled"]
 
 
-def test_clients_can_store_and_read_keys(node, observed):
-    words = f"{server(node)} STORED VALUE cluster-verify 0 7 written END".split()
-    assert observed["client"].stdout.split() == words, observed["client"].stderr
+def test_clients_can_store_and_read_keys(observed):
+    assert answers(observed)["complete"] == "written"
+
+
+def test_clients_need_a_password_and_tls_if_the_cache_has_them(node, observed):
+    found = answers(observed)
+    if node.vars["memcached_accounts"]:
+        assert "written" not in (found["anonymous"], found["wrong password"])
+    if node.vars["memcached_certificate"]:
+        assert found["plain"] != "written"
+        assert not found["plain"].startswith("Memcached answers")
 
 
 def test_server_listens_on_one_address_only(observed):

@@ -30,5 +30,5 @@ def test_units_with_an_address_start_until_they_have_it(role: Path) -> None:
 def test_the_restart_of_memcached_can_change_without_a_restart() -> None:
     """A restart empties the cache."""
     tasks = (ROOT / "roles/memcached/tasks/service.yml").read_text()
-    assert 'restart_config: ["{{ __memcached_drop_in }}"]' in tasks
+    assert tasks.count("__memcached_restart") == 1
     assert 'helpers: ["{{ __memcached_restart }}"]' in tasks

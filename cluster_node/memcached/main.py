@@ -1,0 +1,51 @@
+"""Memcached on this node: memcached STEP. Fails with a reason and exit code 1.
+
+write_accounts: before the start, create the accounts; reload: apply changed accounts, or a renewed certificate;
+check: fail if the server does not answer.
+"""
+
+import sys
+from collections.abc import Callable, Mapping
+
+from cluster_node.base.errors import RefusedError
+from cluster_node.memcached.accounts import write_accounts
+from cluster_node.memcached.client import connection, session
+from cluster_node.memcached.settings import Settings, read_settings
+
+
+def reload(settings: Settings) -> None:
+    """Apply changes without a restart, which would empty the cache.
+
+    Only the text protocol can load a certificate, and a server with accounts does not have that protocol.
+    """
+    if settings.accounts:
+        write_accounts(settings)
+    elif settings.authority:
+        # The old certificate may have expired, and the command has no secret.
+        with connection(settings, verify=False) as connected, connected.makefile("rb") as answers:
+            connected.sendall(b"refresh_certs\r\n")
+            if (answer := answers.readline().decode().strip()) != "OK":
+                raise RefusedError(f"Memcached did not load its certificate: {answer}")
+
+
+def check(settings: Settings) -> None:
+    """Raise OSError or RefusedError if the server does not answer."""
+    with session(settings) as client:
+        client.statistics()
+
+
+STEPS: Mapping[str, Callable[[Settings], None]] = {
+    "write_accounts": write_accounts,
+    "reload": reload,
+    "check": check,
+}
+
+
+def main() -> None:
+    """Execute the step in the arguments."""
+    if len(sys.argv) != 2 or sys.argv[1] not in STEPS:
+        sys.exit(__doc__)
+    try:
+        STEPS[sys.argv[1]](read_settings())
+    except (RefusedError, OSError) as error:
+        sys.exit(str(error))

@@ -1,0 +1,28 @@
+"""The settings that role memcached writes for this node."""
+
+from collections.abc import Mapping
+from dataclasses import dataclass
+
+from cluster_node.base.files import read_json
+
+SETTINGS_FILE = "/etc/cluster/memcached/node.json"
+
+
+@dataclass(frozen=True)
+class Settings:
+    """Settings of one server.
+
+    authority: the file with the root certificate; empty without TLS. accounts: passwords by name; empty if clients
+    do not log in.
+    """
+
+    cache: str
+    address: str
+    port: int
+    authority: str
+    accounts: Mapping[str, str]
+
+
+def read_settings(path: str = SETTINGS_FILE) -> Settings:
+    """Return the settings of this node."""
+    return Settings(**read_json(path))
