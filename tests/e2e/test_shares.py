@@ -11,7 +11,8 @@ from typing import Any
 
 import pytest
 
-from .conftest import Stack, running
+from .conftest import Stack
+from .support.alert_receiver import PATIENCE, Receiver, over, provoke, stand
 from .support.command import cluster, wait_for
 from .support.data_tier import only_in_drills
 
@@ -32,7 +33,20 @@ shares:
     nodes: [fs1, fs2, fs3]
     nfs: {{through: files, networks: [{NETWORK}.0/24]}}
     mount: {{path: /srv/uploads, nodes: [fs1, fs2]}}
+  thumbs:
+    nodes: [fs1, fs3]
+    arbiter: fs2
+    mount: {{path: /srv/thumbs, nodes: [fs1, fs2, client]}}
+web:
+  www: {{nodes: [fs1, fs2]}}
 backup: {{nodes: [client], files: {{uploads: {{nodes: [fs1], paths: [/srv/uploads]}}}}}}
+"""
+MONITORING = f"""\
+monitoring:
+  nodes: [client]
+  interval: 2s
+  patience: 4s
+  receivers: {{here: {{webhook: {{url: "http://{NETWORK}.1:PORT/hook", token: hook_token}}}}}}
 """
 PAUSE_SECONDS, NFS_PAUSE_SECONDS = 12, 20
 FILES = 1000
@@ -40,7 +54,7 @@ HEAL_SECONDS = 180
 # Appends a line, syncs it, and repeats that until the file `stop` exists. Prints the longest pause and all errors.
 WRITER = """
 import json, os, time
-folder, longest, lines, errors = "/srv/uploads/writes", 0.0, 0, []
+folder, longest, lines, errors = "/srv/SHARE/writes", 0.0, 0, []
 os.makedirs(folder, exist_ok=True)
 file = os.open(f"{folder}/log", os.O_WRONLY | os.O_CREAT | os.O_APPEND | os.O_TRUNC)
 last = time.monotonic()
@@ -73,7 +87,7 @@ with open("/run/result", "w") as result:
     json.dump({"pause": longest, "files": files}, result)
 """.replace("VIP", VIP)
 DIGEST = (
-    "cd /var/lib/cluster-shares/uploads/brick && find . -path ./.glusterfs -prune -o -type f -print0 | sort -z "
+    "cd /var/lib/cluster-shares/SHARE/brick && find . -path ./.glusterfs -prune -o -type f -print0 | sort -z "
     "| xargs -0 sha256sum | sha256sum"
 )
 TABLE: list[tuple[str, ...]] = []
@@ -81,13 +95,15 @@ TABLE: list[tuple[str, ...]] = []
 
 @dataclass
 class Share:
-    """The share of the lab. fs1 writes to it."""
+    """A share of the lab. fs1 writes to it."""
 
     stack: Stack
+    name: str = "uploads"
+    unhealed: int = 0  # files that the status reported during the last fault
 
     def state(self) -> dict[str, Any]:
         """Return its part of `cluster status`."""
-        found: dict[str, Any] = self.stack.status()["shares"]["uploads"]
+        found: dict[str, Any] = self.stack.status()["shares"][self.name]
         return found
 
     def healed(self) -> bool:
@@ -117,19 +133,18 @@ class Share:
     def under(self, what: str, fault: Callable[[], object], repair: Callable[[], object]) -> None:
         """Cause a fault while fs1 writes, change many files, repair it, and compare the copies."""
         wait_for("all copies", self.healed, HEAL_SECONDS, every=1)
-        self.write("fs1", WRITER)
+        self.write("fs1", WRITER.replace("SHARE", self.name))
         fault()
-        self.stack.on(
-            "fs1",
-            f"mkdir -p /srv/uploads/many; for i in $(seq {FILES}); do echo {what} $i > /srv/uploads/many/$i; done",
-            300,
-        )
+        many = f"/srv/{self.name}/many"
+        self.stack.on("fs1", f"mkdir -p {many}; for i in $(seq {FILES}); do echo {what} $i > {many}/$i; done", 600)
+        self.unhealed = self.state()["unhealed"]
         repair()
         healed = wait_for("the files to heal", self.healed, HEAL_SECONDS, every=1)
         found = self.written("fs1")
-        lines = int(self.stack.on("fs2", "wc -l < /srv/uploads/writes/log"))
+        lines = int(self.stack.on("fs2", f"wc -l < /srv/{self.name}/writes/log"))
         wait_for("the last writes", self.healed, HEAL_SECONDS, every=1)
-        equal = len({self.stack.on(node, DIGEST) for node in self.state()["copies"]}) == 1
+        nodes = self.stack.workspace.topology.shares[self.name].nodes
+        equal = len({self.stack.on(node, DIGEST.replace("SHARE", self.name)) for node in nodes}) == 1
         synced = f"{lines} of {found['lines']}"
         row = (what, f"{found['pause']:.1f}", str(len(found["errors"])), synced, f"{healed:.0f}")
         TABLE.append((*row, "yes" if equal else "NO"))
@@ -138,11 +153,17 @@ class Share:
         assert lines == found["lines"]
         assert equal
         assert found["pause"] < PAUSE_SECONDS
+        self.changes_nothing()
+
+    def changes_nothing(self) -> None:
+        """Check that another run, which applies the roles again, changes nothing."""
+        done = cluster("up", self.stack.folder, "--full", "--only", "shares", "--no-verify", "-o", "json")
+        assert (done.code, done.json["changed"]) == (0, 0), done
 
 
 @pytest.fixture(scope="module")
-def share(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Share]:
-    with running(tmp_path_factory.mktemp("shares"), TOPOLOGY) as stack:
+def share(receiver: Receiver, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Share]:
+    with stand(receiver, tmp_path_factory.mktemp("shares"), TOPOLOGY) as stack:
         yield Share(stack)
         print_table()
 
@@ -163,6 +184,23 @@ def up(share: Share) -> None:
 
 def test_a_killed_node_heals_by_itself(share: Share) -> None:
     share.under("power loss", lambda: share.stack.lab.kill("fs3"), lambda: share.stack.lab.start("fs3"))
+    assert share.unhealed >= FILES
+
+
+def test_one_copy_continues_with_the_arbiter(share: Share) -> None:
+    thumbs, lab = Share(share.stack, "thumbs"), share.stack.lab
+    thumbs.under("power loss, with an arbiter", lambda: lab.kill("fs3"), lambda: lab.start("fs3"))
+
+
+def test_a_node_cannot_use_the_share_of_others(share: Share) -> None:
+    """It has a valid certificate, and passes the firewall, because it mounts another share."""
+    server = share.stack.workspace.inventory.host("fs1").address
+    attempt = (
+        "mkdir -p /run/other; mount -t glusterfs {}:/{} /run/other >&2; "
+        "ls /run/other/many 2>/dev/null | wc -l; umount /run/other; true"
+    )
+    assert int(share.stack.on("client", attempt.format(server, "thumbs"))) == FILES
+    assert int(share.stack.on("client", attempt.format(server, "uploads"))) == 0
 
 
 def test_a_disconnected_node_heals_by_itself(share: Share) -> None:
@@ -189,8 +227,6 @@ def test_a_copy_moves_to_another_node(share: Share, nodes: tuple[str, ...]) -> N
         assert tuple(share.state()["copies"]) == nodes
 
     share.under(f"copy moved to {nodes[-1]}", move, lambda: None)
-    again = cluster("up", share.stack.folder, "--full", "--no-verify", "-o", "json", timeout=600)
-    assert again.json["changed"] == 0, again
 
 
 def test_a_backup_has_all_files(share: Share, tmp_path: Path) -> None:
@@ -221,3 +257,26 @@ def test_clients_of_nfs_continue_with_another_server(share: Share) -> None:
     TABLE.append(("power loss of the NFS server", f"{found['pause']:.1f}", "0", kept, "", ""))
     assert not lost
     assert found["pause"] < NFS_PAUSE_SECONDS
+    started = "systemctl show --value -p ActiveEnterTimestampMonotonic srv-uploads.mount nginx"
+    mounted, serving = map(int, share.stack.on(server, started).split())
+    assert 0 < mounted < serving
+    share.changes_nothing()
+
+
+def test_faults_fire_alerts(share: Share, receiver: Receiver) -> None:
+    """A copy stops, and so misses a file. Another node loses its mount."""
+    topology = share.stack.folder / "topology.yml"
+    topology.write_text(topology.read_text() + MONITORING.replace("PORT", str(receiver.port)))
+    up(share)
+    faults = {
+        "fs3": "systemctl stop glusterd",
+        "fs1": "echo missed > /srv/uploads/missed",
+        "fs2": "systemctl stop cluster-share-mounts srv-uploads.mount; mkdir -p /srv/uploads; "
+        "touch /srv/uploads/obstacle; systemctl start cluster-share-mounts",
+    }
+    wanted = {("ShareCopyDown", "fs3"), ("ShareNotHealed", "fs1"), ("ShareNotMounted", "fs2")}
+    provoke(share.stack, receiver, faults, wanted, 2 * PATIENCE)
+    share.stack.on("fs3", "systemctl start glusterd")
+    share.stack.on("fs2", "rm /srv/uploads/obstacle")
+    wait_for("all copies", share.healed, HEAL_SECONDS, every=1)
+    over(receiver, wanted)
