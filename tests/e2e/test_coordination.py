@@ -22,7 +22,7 @@ GAP_SECONDS = {"etcd": 3.0, "zookeeper": 6.0}
 SERVER = {"etcd": "etcd", "zookeeper": "cluster-zookeeper"}
 SERVICES = ("locks", "flags")
 KILLS = 3
-SLOW = 0.25  # seconds between two writes of a writer, during changes that take minutes
+SLOW = 0.5  # seconds between two writes of a writer, during changes that take minutes
 TOPOLOGY = """\
 name: e2e-locks
 provider: podman
