@@ -1,5 +1,6 @@
 """The members of the ensemble: how this node starts, joins and leaves."""
 
+import socket
 import time
 from collections.abc import Mapping
 from typing import Any
@@ -7,9 +8,10 @@ from typing import Any
 from cluster_node.base import data_unit
 from cluster_node.base.errors import RefusedError
 from cluster_node.zookeeper import ensemble, server
-from cluster_node.zookeeper.client import NO_RIGHT, ROOT, Client, ZooKeeperError
+from cluster_node.zookeeper.client import ELECTION_PORT, NO_RIGHT, ROOT, SECONDS, Client, ZooKeeperError
 
 CHANGE_SECONDS, COPY_SECONDS, PERIOD = 30.0, 1800.0, 0.5
+LEAST_MEMBERS = 2  # so that each write is on two nodes
 
 
 def look() -> dict[str, Any]:
@@ -88,6 +90,7 @@ def join() -> dict[str, Any]:
     with log_in(settings) as cluster:
         members = ensemble.read(cluster)
     number = ensemble.new_number(members)
+    members = remove_unreachable(settings, members)
     others = {each: members[each] for each in members if members[each] != address}
     server.start_first(number, {**others, number: address})
     server.wait_for_majority(settings, COPY_SECONDS)
@@ -95,6 +98,27 @@ def join() -> dict[str, Any]:
     change(settings, {number: address}, leaving)
     server.FIRST_START.unlink()
     return {"aside": aside}
+
+
+def remove_unreachable(settings: Mapping[str, Any], members: ensemble.Members) -> dict[int, str]:
+    """Remove former members that this node cannot reach, and return the others.
+
+    A machine that left the topology does not accept connections of new nodes. While it leads, none can join.
+    """
+    leaving = [number for number in former(settings, members) if not accepts_members(members[number])]
+    leaving = leaving[: len(members) - LEAST_MEMBERS]
+    if leaving:
+        change(settings, {}, leaving)
+    return {number: address for number, address in members.items() if number not in leaving}
+
+
+def accepts_members(address: str) -> bool:
+    """Return whether this node can connect to the election port of a member."""
+    try:
+        socket.create_connection((address, ELECTION_PORT), SECONDS).close()
+    except OSError:
+        return False
+    return True
 
 
 def trim() -> dict[str, Any]:

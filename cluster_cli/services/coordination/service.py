@@ -1,6 +1,7 @@
 """Coordination services: etcd or ZooKeeper on three or five nodes, with accounts for applications."""
 
 from collections.abc import Iterator
+from itertools import product
 
 from cluster_cli.base.keys import password
 from cluster_cli.contract.declarations import Certificate, Listener, SecretDeclaration, Target
@@ -53,6 +54,22 @@ def listeners(topology: Topology) -> Iterator[Listener]:
             if engine.leader_port:
                 # The listener names no process, because a follower does not listen on this port.
                 yield Listener(path, node, engine.leader_port, what, "", others, by_node.get(node))
+        yield from former_members(topology, name)
+
+
+def former_members(topology: Topology, name: str) -> Iterator[Listener]:
+    """Yield the ports for members on the nodes that do not run the engine.
+
+    Any of them may have been a member until now. It can be the leader, from which its successor copies the data.
+    """
+    service = topology.coordination[name]
+    engine, by_node, sources = ENGINES[service.engine], cluster_addresses(topology), every_node(topology)
+    running = {
+        node for each in topology.coordination.values() if each.engine == service.engine for node in each.nodes
+    }
+    ports = (*engine.peer_ports, *([engine.leader_port] if engine.leader_port else []))
+    for node, port in product((node for node in topology.nodes if node not in running), ports):
+        yield Listener(("coordination", name), node, port, f"coordination {name}", "", sources, by_node.get(node))
 
 
 def certificates(topology: Topology, node: str) -> Iterator[Certificate]:

@@ -39,6 +39,7 @@ def cluster(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> Cluster:
     monkeypatch.setattr(server, "start_first", lambda *_: server.FIRST_START.touch())
     monkeypatch.setattr(membership, "log_in", lambda _: found)
     monkeypatch.setattr(membership, "PERIOD", 0)
+    monkeypatch.setattr(membership, "accepts_members", lambda _: True)
     monkeypatch.setattr(ensemble, "read", lambda each: each.members)
     monkeypatch.setattr(ensemble, "replace", lambda each, members: each.replace(members))
     return found
@@ -49,6 +50,22 @@ def test_a_new_node_replaces_a_former_member(cluster: Cluster) -> None:
     assert membership.join() == {"aside": ""}
     assert cluster.members == {2: "10.0.0.2", 3: "10.0.0.3", 4: "10.0.0.4"}
     assert not server.FIRST_START.exists()
+
+
+def test_an_unreachable_former_member_leaves_before_the_new_one_starts(
+    cluster: Cluster, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    """It may be the leader, from which the new one could not copy the data."""
+    at_start = []
+
+    def start_first(*_: object) -> None:
+        at_start.extend(cluster.members)
+        server.FIRST_START.touch()
+
+    monkeypatch.setattr(membership, "accepts_members", lambda _: False)
+    monkeypatch.setattr(server, "start_first", start_first)
+    membership.join()
+    assert (at_start, list(cluster.members)) == ([2, 3], [2, 3, 4])
 
 
 def test_a_node_that_lost_its_data_gets_another_number(cluster: Cluster) -> None:

@@ -1,0 +1,19 @@
+"""Ports of coordination services."""
+
+from cluster_cli.render.load import parse
+from cluster_cli.services.coordination.service import listeners
+
+TOPOLOGY = """
+name: shop
+provider: podman
+nodes: {n1: {}, n2: {}, n3: {}, former: {}}
+coordination:
+  locks: {nodes: [n1, n2, n3]}
+  flags: {engine: zookeeper, nodes: [n1, n2, n3]}
+"""
+
+
+def test_a_former_member_stays_reachable_for_members_but_not_for_clients() -> None:
+    """Its firewall changes before its successor joins."""
+    found = [each for each in listeners(parse(TOPOLOGY)) if each.node == "former"]
+    assert {(each.port, each.is_managed) for each in found} == {(2380, False), (2888, False), (3888, False)}
