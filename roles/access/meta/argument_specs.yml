@@ -16,7 +16,7 @@ argument_specs:
             type: str
             required: true
             choices: [admin, operator, read-only]
-            description: Rights of the operator with sudo.
+            description: The operator's role, which decides what the operator may run with sudo.
           keys:
             type: list
             elements: str
@@ -37,4 +37,4 @@ argument_specs:
           check:
             type: list
             elements: str
-            description: Command that checks its configuration, as a list of words. Empty for none.
+            description: Command that checks the service's configuration, as a list of arguments. Empty if there is none.

@@ -4,8 +4,8 @@
     argv: [python3, "-", "{{ {'operators': access_operators, 'make': not ansible_check_mode} | to_json }}"]
     stdin: "{{ lookup('cluster.core.program', 'access.accounts') }}"
   register: __access_accounts
-  check_mode: false # in check mode it only reports
-  changed_when: (__access_accounts.stdout | from_json).done | length > 0 # the changes that it made
+  check_mode: false # runs in check mode too, but then only reports
+  changed_when: (__access_accounts.stdout | from_json).done | length > 0 # the program lists the changes that it made
 
 - name: Stop if an account with the name of an operator is not managed by this role
   ansible.builtin.fail:

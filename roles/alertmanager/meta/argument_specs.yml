@@ -17,11 +17,11 @@ argument_specs:
         description: CA certificate that clients' certificates are checked against.
       alertmanager_gossip_port:
         type: int
-        description: Port for other Alertmanagers.
+        description: Port on which Alertmanagers talk to each other.
       alertmanager_peers:
         type: list
         elements: str
-        description: Other Alertmanagers, as address:port. Only one of them sends each notification.
+        description: The other Alertmanagers, each as "address:port". They coordinate so that each notification is sent only once.
       alertmanager_group_wait_seconds:
         type: int
         description: Seconds to wait for alerts of the same group.
@@ -41,30 +41,30 @@ argument_specs:
             type: list
             elements: str
             required: true
-            description: Severities of the alerts that it receives.
+            description: Severities of the alerts that are sent to this receiver.
           repeat_seconds:
             type: int
             required: true
             description: Seconds after which a notification is repeated while the alert is active.
           webhook:
             type: dict
-            description: Receive notifications by HTTP.
+            description: Send the notifications by HTTP.
             options:
               url:
                 type: str
                 required: true
-                description: URL to which notifications are sent. Empty if url_secret names it.
+                description: URL to which notifications are sent. Empty if the URL is secret and url_secret is set.
               url_secret:
                 type: str
                 required: true
-                description: Name of the secret with the URL. Empty if url has it.
+                description: Name of the secret that holds the URL. Empty if url is set.
               token:
                 type: str
                 required: true
                 description: Name of the secret with the bearer token. Empty for none.
           email:
             type: dict
-            description: Receive notifications by mail.
+            description: Send the notifications by email.
             options:
               to:
                 type: str

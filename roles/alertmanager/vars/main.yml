@@ -8,8 +8,8 @@ __alertmanager_gossip: /etc/prometheus/alertmanager-gossip.yml
 __alertmanager_data: /var/lib/prometheus/alertmanager
 __alertmanager_sandbox: /etc/systemd/system/prometheus-alertmanager.service.d/40-sandbox.conf
 __alertmanager_healthy: "python3 -I -c {{ lookup('cluster.core.template', 'healthy.py.j2') | quote }}"
-# Alerts that make others unnecessary: while `source` fires, no notification is sent about a `target` whose labels in `equal`
-# have the same values.
+# Alerts that suppress others. While an alert matching `source` fires, no notification is sent for an alert matching `target` that
+# has the same values of the labels in `equal`.
 __alertmanager_inhibitions:
   - {source: 'alertname="NodeDown"', target: 'alertname!="NodeDown"', equal: [instance]}
   - {source: 'alertname="DiskFull"', target: 'alertname="DiskFilling"', equal: [instance, mountpoint]}

@@ -1,9 +1,9 @@
 ---
 # Name of this node in the records of a collector.
 audit_node_name: "{{ inventory_hostname }}"
-# Other nodes that collect records: [{name: mon1, address: 10.0.0.31}]. Each receives all records.
+# The other nodes that collect records, for example [{name: mon1, address: 10.0.0.31}]. Each receives all records.
 audit_collectors: []
-# Whether this node collects records, and the nodes that send them: [{name: web1, address: 10.0.0.21}]
+# Whether this node collects records, and the nodes that send them, for example [{name: web1, address: 10.0.0.21}].
 audit_collects: false
 audit_senders: []
 audit_port: 6514

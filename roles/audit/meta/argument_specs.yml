@@ -14,11 +14,11 @@ argument_specs:
           name:
             type: str
             required: true
-            description: Name, as in its certificate.
+            description: Name of the node, as in its certificate.
           address:
             type: str
             required: true
-            description: IP address.
+            description: IP address of the node.
       audit_collects:
         type: bool
         description: Whether this node collects records.

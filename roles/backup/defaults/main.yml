@@ -1,34 +1,33 @@
 ---
-# The database server: mariadb or mysql. A node cannot have both, since their packages conflict.
+# The database engine: mariadb or mysql. A node cannot have both, since their packages conflict.
 backup_engine: mariadb
 backup_node: "{{ inventory_hostname }}"
-# Name of the cluster in snapshots.
+# Name of the cluster. restic records it as the host name of each snapshot.
 backup_cluster: cluster
-# Directory of the repository, or a bucket in restic's format: s3:https://HOST/BUCKET/PREFIX.
+# Directory of the repository, or a bucket in restic's format, "s3:https://HOST/BUCKET/PREFIX".
 backup_store: /srv/cluster-backup
-# Settings of the bucket: {endpoint, bucket, bucket_lookup, region, authority, access_key_id, secret_access_key}. The last
-# two are names of secrets. Empty for a directory.
+# Settings of the S3 bucket, or empty for a directory. meta/argument_specs.yml describes the fields.
 backup_s3: {}
 # Name of the secret with the key of the repository.
 backup_secret: backup_repository.node
-# Compression of restic: off, auto or max.
+# restic's compression mode: off, auto or max.
 backup_compression: auto
-# Port of the service on database nodes (role backup_source).
+# Port on which database nodes provide copies (role backup_source).
 backup_port: 9201
-# Port of the service on nodes with files (role backup_files).
+# Port on which nodes provide files (role backup_files).
 backup_sets_port: 9202
-# Certificate of the node and of the authority, from role certificates.
+# Directory with the node's certificate and key, and the CA certificate. Role certificates creates both.
 backup_certificate: /etc/cluster/certificates/backup
 backup_authority: /etc/cluster/certificates/ca.pem
-# Limit for reading from a node; 0 for no limit.
+# Speed limit for copying a database from a node, or 0 for no limit.
 backup_megabytes_per_second: 0
 backup_jitter_seconds: 600
 backup_keep: {daily: 7, weekly: 5, monthly: 6, binlogs_seconds: 1209600}
-# {name, engine, mode, domain, nodes: [{name, address}], full, incremental, binlogs_seconds, proof, topology}
+# The databases that are backed up. meta/argument_specs.yml describes their fields.
 backup_databases: []
-# {name, nodes: [{name, address}], fetched, program}: files of nodes (role backup_files) and their schedule. Snapshots of
-# services have a program, which tests them.
+# The file sets that are backed up: files of nodes (role backup_files), or snapshots of services. meta/argument_specs.yml
+# describes their fields.
 backup_sets: []
-# Packages of the servers that test snapshots of services, and their units, which do not start.
+# Server packages that restore tests of services need, and the units of those packages, which are masked.
 backup_test_packages: []
 backup_test_units: []

@@ -6,19 +6,19 @@ argument_specs:
       backup_engine:
         type: str
         choices: [mariadb, mysql]
-        description: The database server.
+        description: The database engine.
       backup_node:
         type: str
         description: Name of this node.
       backup_cluster:
         type: str
-        description: Name of the cluster in snapshots.
+        description: Name of the cluster. restic records it as the host name of each snapshot.
       backup_store:
         type: str
         description: Directory of the repository, or a bucket in restic's format.
       backup_s3:
         type: dict
-        description: Settings of the bucket, all of them; empty for a directory.
+        description: Settings of the S3 bucket. Give all fields for a bucket, or none for a directory.
         options:
           endpoint:
             type: str
@@ -29,7 +29,7 @@ argument_specs:
           bucket_lookup:
             type: str
             choices: [dns, path]
-            description: Whether the bucket is in the host's name or in the path.
+            description: Whether requests name the bucket in the host name (dns) or in the URL path (path).
           region:
             type: str
             description: Region of the bucket; empty if the store reports it.
@@ -48,13 +48,13 @@ argument_specs:
       backup_compression:
         type: str
         choices: ["off", auto, max]
-        description: Compression of restic.
+        description: Compression mode of restic.
       backup_port:
         type: int
-        description: Port of the service on database nodes.
+        description: Port on which database nodes provide copies (role backup_source).
       backup_sets_port:
         type: int
-        description: Port of the service on nodes with files.
+        description: Port on which nodes provide files (role backup_files).
       backup_certificate:
         type: path
         description: Directory with the node's certificate and key.
@@ -63,10 +63,10 @@ argument_specs:
         description: CA certificate that this node trusts.
       backup_megabytes_per_second:
         type: int
-        description: Limit for reading from a node; 0 for no limit.
+        description: Speed limit for copying a database from a node, or 0 for no limit.
       backup_jitter_seconds:
         type: int
-        description: Maximum random delay of copies and restore tests.
+        description: Maximum random delay before scheduled copies and restore tests start.
       backup_keep:
         type: dict
         description: How long backups are kept.
@@ -86,7 +86,7 @@ argument_specs:
           binlogs_seconds:
             type: int
             required: true
-            description: Period in which every moment can be restored.
+            description: How many seconds into the past the database can be restored to any moment.
       backup_databases:
         type: list
         elements: dict
@@ -100,21 +100,21 @@ argument_specs:
             type: str
             choices: [mariadb, mysql]
             required: true
-            description: Its database server.
+            description: Engine of the database.
           mode:
             type: str
             choices: [galera, group_replication, replication]
             required: true
-            description: How its nodes replicate.
+            description: How the nodes of the database replicate.
           domain:
             type: int
             required: true
-            description: Domain of GTIDs that all its nodes replicate.
+            description: The GTID domain that all nodes of the database replicate.
           nodes:
             type: list
             elements: dict
             required: true
-            description: Its nodes.
+            description: The nodes of the database.
             options:
               name:
                 type: str
@@ -123,7 +123,7 @@ argument_specs:
               address:
                 type: str
                 required: true
-                description: Its address.
+                description: IP address of the node.
           full:
             type: str
             required: true
@@ -135,7 +135,7 @@ argument_specs:
           binlogs_seconds:
             type: int
             required: true
-            description: Time between two fetches of binary logs.
+            description: Seconds between two downloads of binary logs.
           proof:
             type: str
             required: true
@@ -143,11 +143,11 @@ argument_specs:
           topology:
             type: str
             required: true
-            description: Hash of the database's description, which its backups contain.
+            description: Hash of the database's description in the topology. It is stored with each backup.
       backup_sets:
         type: list
         elements: dict
-        description: Files of nodes that are backed up.
+        description: The file sets that are backed up. A set consists of files of nodes, or of snapshots of a service.
         options:
           name:
             type: str
@@ -166,19 +166,19 @@ argument_specs:
               address:
                 type: str
                 required: true
-                description: Its address.
+                description: IP address of the node.
           fetched:
             type: str
             required: true
             description: Schedule of copies, as a calendar event of systemd.
           program:
             type: str
-            description: Program that tests snapshots of a service. Files have none.
+            description: For snapshots of a service, the program that tests them. Omitted for plain files.
       backup_test_packages:
         type: list
         elements: str
-        description: Packages of the servers that test snapshots of services.
+        description: Server packages that restore tests of services need.
       backup_test_units:
         type: list
         elements: str
-        description: Units of these packages, which do not start.
+        description: Units of the packages in backup_test_packages. They are masked, so that they never start.

@@ -54,4 +54,4 @@
   ansible.builtin.command:
     argv: [sh, -c, "{{ __backup_load_apparmor }}"]
   when: __backup_apparmor[backup_engine] | length > 0
-  changed_when: false # loads the profile again, even if it is the same
+  changed_when: false # the command reloads the profile every time, so it cannot tell whether anything changed

@@ -10,4 +10,5 @@
     masked: true
     state: stopped
   loop: "{{ __backup_masked[backup_engine] + backup_test_units }}"
-  when: not ansible_check_mode or __backup_install['missing'] | length == 0 # a plan before the first run
+  # In check mode, the units do not exist until the packages are installed.
+  when: not ansible_check_mode or __backup_install['missing'] | length == 0

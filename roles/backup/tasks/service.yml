@@ -3,7 +3,7 @@
   ansible.builtin.command:
     argv: [python3, -B, "{{ __backup_program }}", init]
   register: __backup_repository
-  changed_when: "'\"begun\": true' in __backup_repository.stdout" # whether it was created
+  changed_when: "'\"begun\": true' in __backup_repository.stdout" # `begun` says whether the repository was created
 
 - name: Start the timers
   cluster.core.service_config:

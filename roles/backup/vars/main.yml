@@ -3,7 +3,7 @@ __backup_packages:
   mariadb: [mariadb-backup, mariadb-client, mariadb-server, python3-pymysql, restic]
   mysql: [mysql-client, mysql-server, python3-pymysql, restic]
 
-# Only the program starts the server, for restore tests.
+# These units are masked, because only the backup program may start a server, for restore tests.
 __backup_masked:
   mariadb: [mariadb.service, mariadb.socket, mariadb-extra.socket]
   mysql: [mysql.service]
@@ -49,7 +49,7 @@ __backup_schedule: >-
 __backup_timer_files: >-
   {{ (['cluster-backup.target'] + (__backup_schedule | map(attribute='timer') | list))
      | map('regex_replace', '^', __backup_units ~ '/') | list }}
-# Check the calendar events of a timer with systemd.
+# Validates the OnCalendar= lines of a timer with systemd-analyze.
 __backup_check_timer: >-
   sh -c 'sed -n "s/^OnCalendar=//p" "$0" | while read -r when; do systemd-analyze calendar "$when" >/dev/null || exit 1;
   done' %s

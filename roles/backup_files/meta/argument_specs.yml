@@ -5,10 +5,10 @@ argument_specs:
     options:
       backup_files_address:
         type: str
-        description: Address of the service.
+        description: Address to listen on.
       backup_files_port:
         type: int
-        description: Port of the service.
+        description: Port to listen on.
       backup_files_askers:
         type: list
         elements: str
@@ -21,7 +21,7 @@ argument_specs:
         description: CA certificate that this node trusts.
       backup_files_sets:
         type: dict
-        description: Absolute paths of files and directories, by the name of the backup.
+        description: For each file set, by name, the absolute paths of its files and directories.
       backup_files_programs:
         type: dict
-        description: Programs that write and restore snapshots of services, by the name of the backup.
+        description: For each set that consists of snapshots of a service, the module of cluster_node that writes and restores them.

@@ -9,7 +9,7 @@
       - "{{ backup_files_certificate }}"
       - "{{ backup_files_authority }}"
     reload: false
-    canary: true # an interrupted copy is repeated
+    canary: true # nodes may restart in parallel, because the backup node repeats an interrupted copy
     healthy: >-
       python3 -c 'import socket; socket.create_connection(("{{ backup_files_address }}", {{ backup_files_port }}), 1)'
     timeout: 60

@@ -6,13 +6,13 @@ argument_specs:
       backup_source_engine:
         type: str
         choices: [mariadb, mysql]
-        description: The database server.
+        description: The database engine.
       backup_source_address:
         type: str
-        description: Address of the service.
+        description: Address to listen on.
       backup_source_port:
         type: int
-        description: Port of the service.
+        description: Port to listen on.
       backup_source_doorbell:
         type: int
         description: Port of the node's health check (role doorbell).

@@ -1,5 +1,5 @@
 ---
-- name: Create the directory for copies beside the data
+- name: Create the directory in which MySQL stages its copies
   ansible.builtin.file:
     path: "{{ item }}"
     state: directory

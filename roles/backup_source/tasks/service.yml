@@ -9,7 +9,7 @@
       - "{{ backup_source_certificate }}"
       - "{{ backup_source_authority }}"
     reload: false
-    canary: true # an interrupted copy is repeated
+    canary: true # nodes may restart in parallel, because an interrupted copy can be repeated
     healthy: >-
       python3 -c 'import socket; socket.create_connection(("{{ backup_source_address }}", {{ backup_source_port }}), 1)'
     timeout: 60

@@ -14,5 +14,5 @@ __backup_source_settings: /etc/cluster/backup-source.json
 __backup_source_unit: /etc/systemd/system/cluster-backup-source.service
 # `cluster restore` runs this program.
 __backup_source_exchange: /usr/local/lib/cluster/exchanger
-# The same program of early versions, which was a single file.
+# Earlier versions installed the program as this single file. The role removes it.
 __backup_source_old_exchange: /usr/local/lib/cluster/exchange

@@ -2,16 +2,15 @@
 # Name of this node, and the domain of the cluster it belongs to.
 base_hostname: "{{ inventory_hostname_short }}"
 base_domain: lab.internal
-# All nodes and virtual addresses: [{address: 10.0.0.11, names: [db1.lab.internal, db1]}]
+# All nodes and virtual addresses, for example [{address: 10.0.0.11, names: [db1.lab.internal, db1]}].
 base_hosts: []
 # Packages to install in one transaction. Their services do not start before they are configured.
 base_packages: []
-# Additional package repositories: [{name, uri, suite, components, key: file with the armored public key on the control
-# machine, origin: host of the uri, packages: patterns of the packages that it provides, priority}]
+# Additional package repositories. meta/argument_specs.yml describes their fields.
 base_repositories: []
 # Names of repositories that other roles manage.
 base_repositories_of_roles: []
-# Kernel settings: {net.ipv4.ip_nonlocal_bind: 1}
+# Kernel settings, for example {net.ipv4.ip_nonlocal_bind: 1}.
 base_sysctl: {}
 base_timezone: Etc/UTC
 base_locale: C.UTF-8
@@ -19,10 +18,10 @@ base_locale: C.UTF-8
 base_units: []
 # Additional units that are stopped if they are not in base_units.
 base_removable_units: []
-# Administrator's account with sudo, which Ansible uses as well. These keys are added, and others remain.
+# The administrator's account with sudo, which Ansible uses as well, and public keys to add to it. Existing keys are kept.
 base_admin_user: admin
 base_admin_keys: []
-# Free space in MB that each disk must have: if packages are missing, and if none are.
+# Free space in MB that each disk must have: base_install_mb if packages must be installed, otherwise base_spare_mb.
 base_install_mb: 500
 base_spare_mb: 100
 # Permitted difference from the control machine's clock, in seconds. If it is larger, certificates may seem invalid.

@@ -22,11 +22,11 @@ argument_specs:
             type: list
             elements: str
             required: true
-            description: Names, the full one first.
+            description: Host names for the address, with the fully qualified name first.
       base_packages:
         type: list
         elements: str
-        description: Packages to install, in one transaction.
+        description: Packages to install, in one transaction. Their services do not start before they are configured.
       base_repositories:
         type: list
         elements: dict
@@ -35,20 +35,20 @@ argument_specs:
           name:
             type: str
             required: true
-            description: Name, also of its files.
+            description: Name of the repository. It is also used in the names of its files below /etc/apt.
           uri:
             type: str
             required: true
-            description: URL.
+            description: URL of the repository.
           suite:
             type: str
             required: true
-            description: Suite, or a directory that ends with a slash.
+            description: Suite of the repository. For a flat repository, a directory that ends with a slash.
           components:
             type: list
             elements: str
             required: true
-            description: Components. None for a directory.
+            description: Components of the repository, for example main. Empty for a flat repository.
           key:
             type: str
             required: true
@@ -56,16 +56,16 @@ argument_specs:
           origin:
             type: str
             required: true
-            description: Host of the URL. Empty for a directory on the node.
+            description: Host name in the URL, by which APT's preferences identify the repository. Empty for a directory on the node.
           packages:
             type: list
             elements: str
             required: true
-            description: Patterns of the packages that it provides. None for all.
+            description: Name patterns of the packages that may be installed from the repository. An empty list allows all.
           priority:
             type: int
             required: true
-            description: Priority of these packages.
+            description: APT pin priority of those packages.
       base_repositories_of_roles:
         type: list
         elements: str
@@ -93,7 +93,7 @@ argument_specs:
       base_admin_keys:
         type: list
         elements: str
-        description: Public keys that are added to this account. Others remain.
+        description: Public keys that are added to the administrator's account. Existing keys are kept.
       base_install_mb:
         type: int
         description: Free space in MB that each disk must have if packages are missing.

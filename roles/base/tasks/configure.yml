@@ -46,5 +46,5 @@
     stdin: "{{ lookup('cluster.core.program', 'preparation.node') }}"
   register: __base_apply
   when: (__base_state.stdout | from_json).live | length > 0
-  check_mode: false # in check mode it only lists
-  changed_when: __base_apply.stdout | length > 0 # it prints what it changed
+  check_mode: false # runs in check mode too, but then only lists the changes
+  changed_when: __base_apply.stdout | length > 0 # the program prints what it changed

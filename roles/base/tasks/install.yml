@@ -5,7 +5,7 @@
     stdin: "{{ lookup('cluster.core.program', 'preparation.repair_packages') }}"
   register: __base_repair
   when: (__base_state.stdout | from_json).unfinished
-  changed_when: __base_repair.stdout | default("") | length > 0 # it prints its changes
+  changed_when: __base_repair.stdout | default("") | length > 0 # the program prints what it changed
 
 - name: Install missing packages
   when: (__base_state.stdout | from_json).missing | length > 0
@@ -18,7 +18,7 @@
       ansible.builtin.command:
         argv: [python3, "-", "{{ __base_packages | to_json }}", renew]
         stdin: "{{ lookup('cluster.core.program', 'preparation.repair_packages') }}"
-      changed_when: true # it downloads the index
+      changed_when: true # the program always downloads the index
 
     - name: Install packages, second attempt
       cluster.core.packages:

@@ -5,7 +5,7 @@
     stdin: "{{ lookup('cluster.core.program', 'preparation.node') }}"
   register: __base_state
   check_mode: false
-  changed_when: false # it changes nothing
+  changed_when: false # the program only reads
 
 - name: Stop if there is a problem
   ansible.builtin.fail:

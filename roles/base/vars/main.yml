@@ -1,5 +1,5 @@
 ---
-# Timezones and locales other than these need packages.
+# Timezones other than UTC and locales other than C need additional packages.
 __base_packages: >-
   {{ (base_packages + ['sudo']
      + (['tzdata'] if base_timezone not in ['UTC', 'Etc/UTC', 'Universal', 'Zulu'] else [])

@@ -5,7 +5,7 @@ argument_specs:
     options:
       blackbox_exporter_port:
         type: int
-        description: Port to listen on, for programs on this node only.
+        description: Port to listen on. Only programs on the same node can connect.
       blackbox_exporter_modules:
         type: dict
         description: Modules of the exporter by name. Each describes a check.

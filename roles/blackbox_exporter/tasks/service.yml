@@ -5,6 +5,6 @@
     config: ["{{ __blackbox_exporter_config }}"]
     restart_config: ["{{ __blackbox_exporter_arguments }}", "{{ __blackbox_exporter_sandbox }}"]
     check: prometheus-blackbox-exporter --config.check --config.file={{ __blackbox_exporter_config }}
-    canary: true # clients do not use it
+    canary: true # nodes may restart in parallel, because no client traffic passes through the exporter
     healthy: "{{ __blackbox_exporter_healthy }}"
     timeout: 30

@@ -1,6 +1,6 @@
 ---
-# Certificates: {name, names, addresses, usage: server|client|both, group, combined, source: authority|files|acme,
-# certificate, key}; see meta/argument_specs.yml. Each has the directory /etc/cluster/certificates/NAME.
+# The certificates of the node's services. Each is stored in /etc/cluster/certificates/NAME. meta/argument_specs.yml describes
+# their fields.
 certificates_wanted: []
 
 # DNS names (with all subdomains) and networks for which the cluster's CA can issue certificates.

@@ -11,7 +11,7 @@ argument_specs:
           name:
             type: str
             required: true
-            description: Name of its directory below /etc/cluster/certificates.
+            description: Name of the certificate's directory below /etc/cluster/certificates.
           names:
             type: list
             elements: str
@@ -39,19 +39,20 @@ argument_specs:
             description: Path of your own certificate with its chain on the control machine, if source is files.
           key:
             type: str
-            description: Path of its private key on the control machine.
+            description: Path of that certificate's private key on the control machine, if source is files.
           renew:
             type: bool
-            description: Whether to renew it even if it is valid.
+            description: Whether to renew the certificate even if it is still valid.
       certificates_scope:
         type: dict
-        description: Names and networks for which the cluster's CA can issue certificates. More of them require a new CA certificate.
+        description: >-
+          Names and networks for which the cluster's CA can issue certificates. Adding to them requires a new CA certificate.
         options:
           names:
             type: list
             elements: str
             required: true
-            description: DNS names with all subdomains.
+            description: DNS names. Each includes all its subdomains.
           networks:
             type: list
             elements: str

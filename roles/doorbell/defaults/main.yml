@@ -5,5 +5,5 @@ doorbell_port: 9200
 doorbell_engine: mariadb
 # How the nodes of the database replicate: galera, group_replication or replication.
 doorbell_mode: galera
-# Maximum replication lag at which a node accepts reads. Below 0, only the primary accepts them.
+# Maximum replication lag at which a node accepts reads. With a negative value, only the primary accepts reads.
 doorbell_max_lag_seconds: 10

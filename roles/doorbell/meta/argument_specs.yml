@@ -20,4 +20,5 @@ argument_specs:
       doorbell_max_lag_seconds:
         type: int
         description: >-
-          Maximum replication lag at which a node accepts reads, in seconds. Below 0, only the primary accepts them.
+          Maximum replication lag at which a node accepts reads, in seconds. With a negative value, only the primary accepts
+          reads.

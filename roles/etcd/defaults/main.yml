@@ -3,7 +3,7 @@
 etcd_cluster: etcd
 # Name of the service in the topology.
 etcd_service: etcd
-# Name of this node, and all members: [{name: n1, address: 10.0.0.11}]
+# Name of this node, and all members, for example [{name: n1, address: 10.0.0.11}].
 etcd_node: "{{ inventory_hostname }}"
 etcd_members:
   - {name: "{{ inventory_hostname }}", address: "{{ ansible_facts['default_ipv4']['address'] }}"}
@@ -12,9 +12,9 @@ etcd_metrics_address: ''
 # Directory with cert.pem and key.pem of this node, and the certificate of the authority that signed all certificates.
 etcd_certificate: /etc/cluster/certificates/etcd
 etcd_authority: /etc/cluster/certificates/ca.pem
-# Maximum size of the data, in MiB. Further writes fail.
+# Maximum size of the data, in MiB. Writes fail once it is reached.
 etcd_quota_megabytes: 2048
 # Name of the secret with the password of root.
 etcd_root_secret: etcd_root
-# Accounts: [{name: shop, secret: shop_password, prefixes: [/shop/], rights: write}]
+# Accounts of applications, for example [{name: shop, secret: shop_password, prefixes: [/shop/], rights: write}].
 etcd_accounts: []

@@ -8,23 +8,23 @@ argument_specs:
         description: Name of the cluster. Members of different clusters refuse each other.
       etcd_service:
         type: str
-        description: Name of the service in the topology. When it has none with this name, etcd stops on this node.
+        description: Name of the service in the topology. When the service is removed from the topology, etcd stops on this node.
       etcd_node:
         type: str
         description: Name of this node, as in C(etcd_members).
       etcd_members:
         type: list
         elements: dict
-        description: Nodes that hold the data and vote, including this one. Other members are removed from the cluster.
+        description: Nodes that hold the data and vote, including this node. Members that are not listed are removed from the cluster.
         options:
           name:
             type: str
             required: true
-            description: Name.
+            description: Name of the member's node.
           address:
             type: str
             required: true
-            description: IP address. It must be in the node's certificate.
+            description: IP address of the member. It must be in the node's certificate.
       etcd_metrics_address:
         type: str
         description: Address on which this node serves metrics to clients with a certificate. Empty for none.
@@ -36,7 +36,7 @@ argument_specs:
         description: CA certificate that signed the certificates of all nodes and clients.
       etcd_quota_megabytes:
         type: int
-        description: Maximum size of the data, in MiB. Further writes fail.
+        description: Maximum size of the data, in MiB. Writes fail once it is reached.
       etcd_root_secret:
         type: str
         description: Name of the secret with the password of the account C(root), which has all rights.
@@ -48,18 +48,18 @@ argument_specs:
           name:
             type: str
             required: true
-            description: Name.
+            description: Name of the account.
           secret:
             type: str
             required: true
-            description: Name of the secret with its password.
+            description: Name of the secret with the account's password.
           prefixes:
             type: list
             elements: str
             required: true
-            description: It can use the keys that begin with one of these.
+            description: Key prefixes. The account can use only the keys that begin with one of them.
           rights:
             type: str
             required: true
             choices: [read, write]
-            description: Whether it can also change and delete keys.
+            description: With read, the account can only read its keys. With write, it can also change and delete them.

@@ -4,7 +4,8 @@
     files: "{{ __etcd_files + lookup('cluster.core.program', 'etcd.main', path=__etcd_program) }}"
   vars:
     __etcd_files:
-      - path: "{{ __etcd_drop_ins }}/50-cluster.conf" # first, because its check refuses a server that others use
+      # This file comes first, because its check refuses a node that already runs an etcd of its own.
+      - path: "{{ __etcd_drop_ins }}/50-cluster.conf"
         content: "{{ lookup('cluster.core.template', 'drop-in.conf.j2') }}"
         validate: "{{ __etcd_refuse_others }}"
       - path: "{{ __etcd_drop_ins }}/60-sandbox.conf"

@@ -1,5 +1,5 @@
 ---
-- name: Let the node vote in its cluster, and create the accounts
+- name: Make the node a voting member of its cluster, and create the accounts
   cluster.core.coordination:
     engine: etcd
     name: "{{ etcd_cluster }}"
@@ -20,7 +20,7 @@
     restart_config: ["/etc/systemd/system/{{ __etcd_defragment }}.timer"]
     reload: false
 
-- name: Let the node keep the service until the topology has none with this name
+- name: Start the unit that retires the member when its service is removed from the topology
   cluster.core.service_config:
     service: cluster-etcd@{{ etcd_service }}
     reload: false

@@ -10,7 +10,7 @@ __etcd_defragment: cluster-etcd-defragment
 __etcd_copy_certificate: >-
   /usr/bin/install -m 0400 -o etcd -g etcd -t %t/cluster-etcd {{ etcd_certificate }}/cert.pem {{ etcd_certificate }}/key.pem
 
-# An etcd that runs before the first drop-in exists belongs to somebody else.
+# Fails if etcd is running before this role has written its drop-in. Such an etcd was not set up by cluster.
 __etcd_refuse_others: >-
   sh -c 'test -e {{ __etcd_drop_ins }}/50-cluster.conf || ! systemctl -q is-active etcd ||
-  { echo "this node already runs an etcd. Use another node, or give that etcd up: systemctl disable --now etcd" >&2; exit 1; }'
+  { echo "this node already runs an etcd. Use another node, or stop that etcd: systemctl disable --now etcd" >&2; exit 1; }'

@@ -9,30 +9,30 @@ argument_specs:
       firewall_rules:
         type: list
         elements: dict
-        description: Permitted connections, besides those that every machine needs.
+        description: Rules for permitted incoming connections, in addition to those that every machine needs.
         options:
           name:
             type: str
             required: true
-            description: Name of its counter.
+            description: Name of the rule. The nftables counter for the rule's packets has the same name.
           who:
             type: str
             required: true
-            description: Name of the service, as a comment.
+            description: Name of the service that the rule is for. It appears as a comment in the ruleset.
           protocol:
             type: str
             choices: [tcp, udp, vrrp]
             required: true
-            description: Protocol. vrrp is IP protocol 112, without ports.
+            description: Protocol that the rule permits. vrrp is IP protocol 112, which has no ports.
           port:
             type: int
             required: true
-            description: Port, 0 for vrrp.
+            description: Destination port that the rule permits. Use 0 for vrrp.
           addresses:
             type: list
             elements: str
             required: true
-            description: Addresses of this node. Empty for all.
+            description: Destination addresses on the node to which the rule applies. An empty list means all its addresses.
           sources:
             type: list
             elements: str
@@ -41,7 +41,8 @@ argument_specs:
           limited:
             type: bool
             required: true
-            description: Whether the number of new connections from one source is limited.
+            description: >-
+              Whether to limit the rate of new connections from each source (see firewall_limit_rate and firewall_limit_burst).
       firewall_rollback:
         type: int
         description: Seconds after which the old rules are restored, unless the control machine has opened a new connection.

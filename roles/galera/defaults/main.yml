@@ -4,7 +4,8 @@ galera_name: "{{ galera_nodes | join('-') }}"
 galera_node: "{{ inventory_hostname }}"
 galera_address: "{{ ansible_facts['default_ipv4']['address'] }}"
 galera_port: 3306
-# Names of the nodes with data, in the same order on all of them, and addresses of all voting members.
+# galera_nodes has the names of the nodes with data, in the same order on every node. galera_members has the addresses of all
+# voting members, including arbiters.
 galera_nodes: ["{{ inventory_hostname }}"]
 galera_members: ["{{ galera_address }}"]
 galera_server_id: 1
@@ -13,7 +14,7 @@ galera_domain_id: 1
 galera_certificate: /etc/cluster/certificates/database
 galera_authority: /etc/cluster/certificates/ca.pem
 galera_schemas: []
-# {name, secret: name of the secret with the password, schemas, rights: read|write|owner}
+# Accounts of applications. meta/argument_specs.yml describes their fields.
 galera_accounts: []
 # Name of the secret with the replication password of standby servers (role standby). Empty if there are none.
 galera_follower_secret: ''
@@ -26,5 +27,5 @@ galera_settings: {}
 galera_my_cnf: ''
 # Server time zone, such as Europe/Athens. Empty for the node's time zone.
 galera_time_zone: ''
-# Percentage of the node's memory for the InnoDB buffer pool. Containers get 128 MB, as they cannot see their limit.
+# Percentage of the node's memory for the InnoDB buffer pool. Containers get 128 MB, because they cannot see their memory limit.
 galera_memory_percent: 40

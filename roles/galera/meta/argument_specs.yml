@@ -18,7 +18,7 @@ argument_specs:
       galera_nodes:
         type: list
         elements: str
-        description: Names of the nodes with data, in the same order on all of them.
+        description: Names of the nodes with data. The list must have the same order on every node.
       galera_members:
         type: list
         elements: str
@@ -61,7 +61,7 @@ argument_specs:
             type: str
             required: true
             choices: [read, write, owner]
-            description: Privileges on these schemas.
+            description: The account's privileges on its schemas.
       galera_follower_secret:
         type: str
         description: Name of the secret with the replication password of standby servers. Empty if there are none.
@@ -77,7 +77,7 @@ argument_specs:
         description: Additional server variables.
       galera_my_cnf:
         type: str
-        description: Additional lines for the server's section of the configuration. `settings` override them.
+        description: Additional lines for the server's section of the configuration. galera_settings overrides them.
       galera_time_zone:
         type: str
         description: Server time zone, such as Europe/Athens. Empty for the node's time zone.

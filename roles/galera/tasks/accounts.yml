@@ -14,6 +14,6 @@
             'passwords': lookup('cluster.core.secret', account['secret'], valid=true)})) -%}
       {%- endfor -%}
       {{ found }}
-  no_log: true # passwords
-  throttle: 1 # the first node creates them, and Galera replicates them to the others
+  no_log: true # the arguments contain passwords
+  throttle: 1 # the first node creates the accounts, and Galera replicates them to the other nodes
   when: __galera_installed

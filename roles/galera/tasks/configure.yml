@@ -3,7 +3,7 @@
   ansible.builtin.command: awk '/^MemTotal/ {print int($2 / 1024)}' /proc/meminfo
   register: __galera_memory
   check_mode: false
-  changed_when: false # it only reads
+  changed_when: false # the command only reads
 
 - name: Test settings on one node first if they need a restart
   cluster.core.settings_trial:

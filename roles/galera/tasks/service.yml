@@ -31,6 +31,6 @@
     restart_config: ["{{ __galera_config_file }}", "{{ __galera_pending_file }}", /etc/systemd/system/mariadb.service.d]
     healthy: "{{ __galera_healthy }}"
     timeout: 600
-    roll_back: false # cluster.core.settings_trial tries new settings first
+    roll_back: false # no rollback is needed, because cluster.core.settings_trial has tried the new settings
     in_use: "{{ __galera_in_use }}"
   when: __galera_installed

@@ -10,10 +10,10 @@ __galera_check_config: sh -c 'mariadbd --defaults-file="$0" --user=mysql --help 
 __galera_pending_file: /var/lib/cluster/mariadb-settings
 __galera_state_program: /usr/local/lib/cluster/galera-look
 
-# Sockets that would start the server at any time.
+# With socket activation, any client connection would start the server, so these units are masked.
 __galera_sockets: [mariadb.socket, mariadb-extra.socket]
 
-# Succeeds if the server is synced (4). A donor is not synced while it sends a copy.
+# Succeeds if wsrep_local_state is 4 (Synced). A donor is not synced while it sends a copy.
 __galera_healthy: >-
   mariadb --no-defaults --skip-ssl -BNe "SHOW STATUS LIKE 'wsrep_local_state'" | grep -qw 4
 
@@ -21,7 +21,8 @@ __galera_healthy: >-
 __galera_has_other_members: >-
   mariadb --no-defaults --skip-ssl -BNe "SHOW STATUS LIKE 'wsrep_cluster_size'" | grep -qvw 1
 
-# Succeeds if clients use the node. Prints 2 if it commits writes of clients during one second, otherwise 1.
+# Succeeds if clients use the node. Also prints how heavily: 2 if the node commits writes of clients within one second, otherwise
+# 1.
 __galera_in_use: >-
   mariadb --no-defaults --skip-ssl -BNe "
   SELECT COUNT(*) FROM information_schema.processlist WHERE user IN

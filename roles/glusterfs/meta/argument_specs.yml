@@ -5,7 +5,7 @@ argument_specs:
     options:
       glusterfs_address:
         type: str
-        description: Address of this node for the others.
+        description: Address at which the other nodes of the pool reach this node.
       glusterfs_peers:
         type: list
         elements: str
@@ -13,7 +13,7 @@ argument_specs:
       glusterfs_shares:
         type: list
         elements: dict
-        description: All shares of these nodes.
+        description: All shares of the pool.
         options:
           name:
             type: str
@@ -23,27 +23,27 @@ argument_specs:
             type: list
             elements: str
             required: true
-            description: Addresses of the nodes with a copy, the arbiter last.
+            description: Addresses of the nodes that hold a copy (brick) of the share. An arbiter comes last.
           arbiter:
             type: bool
             required: true
-            description: Whether the last node keeps only the names of the files.
+            description: Whether the last node is an arbiter, which stores the names of the files but not their content.
           allowed_addresses:
             type: list
             elements: str
             required: true
-            description: Addresses that can connect.
+            description: Addresses from which the share can be accessed.
           allowed_names:
             type: list
             elements: str
             required: true
-            description: Common names of the certificates that can connect.
+            description: Common names of the certificates with which the share can be accessed.
       glusterfs_certificate:
         type: path
-        description: Directory with the node's certificate and key, cert.pem and key.pem. It is the same on all nodes.
+        description: Directory with the node's certificate and key, cert.pem and key.pem. The path must be the same on all nodes.
       glusterfs_authority:
         type: path
         description: CA certificate that signed the certificates of all nodes.
       glusterfs_metrics_seconds:
         type: int
-        description: Seconds between two measurements for node_exporter; 0 for none.
+        description: Seconds between two updates of the metrics for node_exporter. 0 turns the metrics off.

@@ -5,7 +5,7 @@
     restart_config: ["{{ __glusterfs_config }}", "{{ __glusterfs_drop_in }}"]
     reload: false
     healthy: "{{ __glusterfs_run }} check"
-    # A restart stops the copies of this node. It waits for a later run if a share needs them.
+    # A restart stops this node's copies. If a share depends on one of them, the restart is postponed to a later run.
     keep_running_if: "! {{ __glusterfs_run }} check_others"
     timeout: 60
 

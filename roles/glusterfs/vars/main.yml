@@ -10,7 +10,7 @@ __glusterfs_reporter_unit: /etc/systemd/system/cluster-share-copies.service
 __glusterfs_reporter_program: /usr/local/lib/cluster/share-copies
 
 __glusterfs_data: /var/lib/cluster-shares
-# The first and the last port for copies, as in cluster_cli/topology/shares.py.
+# The range of ports for bricks. It must match cluster_cli/topology/shares.py.
 __glusterfs_ports: [49152, 49159]
 
 # Options of all volumes.
@@ -19,7 +19,7 @@ __glusterfs_options:
   network.ping-timeout: '5'
   # Without a majority of the copies, files cannot be changed.
   cluster.quorum-type: auto
-  # Seconds until changes are looked for that another copy lacks, if GlusterFS did not notice its return.
+  # Seconds between scans for files that need healing. This matters if GlusterFS did not notice that a brick is back.
   cluster.heal-timeout: '60'
   server.ssl: 'on'
   client.ssl: 'on'
@@ -37,7 +37,7 @@ __glusterfs_volumes: >-
   {%- endfor -%}
   {{ found }}
 
-# GlusterFS acts for the owners of all files, and mounts its own volumes for some tasks.
+# The sandbox is loose, because GlusterFS acts on behalf of all file owners, and mounts its own volumes for some tasks.
 __glusterfs_sandbox: |-
   CapabilityBoundingSet=CAP_SYS_ADMIN CAP_CHOWN CAP_DAC_OVERRIDE CAP_DAC_READ_SEARCH CAP_FOWNER CAP_FSETID
   CapabilityBoundingSet=CAP_KILL CAP_MKNOD CAP_NET_BIND_SERVICE CAP_SETGID CAP_SETUID CAP_SYS_NICE CAP_SYS_RESOURCE

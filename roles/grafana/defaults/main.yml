@@ -1,8 +1,8 @@
 ---
 grafana_address: "{{ ansible_facts['default_ipv4']['address'] }}"
 grafana_port: 3000
-# Directory with the node's certificate and key, the CA certificate, and the group that can read the key. Grafana shows the
-# certificate to clients and to Prometheus.
+# Directory with the node's certificate and key, the CA certificate, and the group that can read the key. Grafana presents the
+# node's certificate to browsers and to Prometheus.
 grafana_certificate: /etc/cluster/certificates/monitoring
 grafana_authority: /etc/cluster/certificates/ca.pem
 grafana_certificate_group: prometheus
@@ -10,9 +10,9 @@ grafana_certificate_group: prometheus
 grafana_cluster: cluster
 # Interval at which Prometheus queries its targets.
 grafana_interval_seconds: 15
-# Prometheus servers: {name, url}. The first is the default.
+# Prometheus servers, each as {name, url}. The first is the default data source.
 grafana_sources: []
 # Names of files in files/dashboards. `overview` is the home page.
 grafana_dashboards: [overview, nodes]
-# Package repository of Grafana, in the format of role base. Empty if the node has a package source for it.
+# Package repository of Grafana, in the format of an entry of base_repositories. Empty if the node can already install Grafana.
 grafana_repository: {}

@@ -27,7 +27,7 @@ argument_specs:
       grafana_sources:
         type: list
         elements: dict
-        description: Prometheus servers. The first is the default.
+        description: Prometheus servers. The first is the default data source.
         options:
           name:
             type: str
@@ -43,31 +43,33 @@ argument_specs:
         description: Dashboards to install, as names of files in files/dashboards.
       grafana_repository:
         type: dict
-        description: Package repository of Grafana, in the format of role base. Empty for none.
+        description: >-
+          Package repository of Grafana, in the format of an entry of base_repositories. Empty if the node can already install
+          Grafana.
         options:
           name:
             type: str
-            description: Name, also of its files.
+            description: Name of the repository. It is also used in the names of its files below /etc/apt.
           uri:
             type: str
-            description: URL.
+            description: URL of the repository.
           suite:
             type: str
-            description: Suite, or a directory that ends with a slash.
+            description: Suite of the repository. For a flat repository, a directory that ends with a slash.
           components:
             type: list
             elements: str
-            description: Components. None for a directory.
+            description: Components of the repository, for example main. Empty for a flat repository.
           key:
             type: str
             description: File on the control machine with the armored public key.
           origin:
             type: str
-            description: Host of the URL. Empty for a directory on the node.
+            description: Host name in the URL, by which APT's preferences identify the repository. Empty for a directory on the node.
           packages:
             type: list
             elements: str
-            description: Patterns of the packages that it provides. None for all.
+            description: Name patterns of the packages that may be installed from the repository. An empty list allows all.
           priority:
             type: int
-            description: Priority of these packages.
+            description: APT pin priority of those packages.

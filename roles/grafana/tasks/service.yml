@@ -11,12 +11,12 @@
       - "{{ grafana_certificate }}"
       - "{{ grafana_authority }}"
     healthy: "{{ __grafana_healthy }}"
-    timeout: 180 # at its first start, it creates its database
+    timeout: 180 # the first start is slow, because Grafana creates its database
 
 - name: Set the password of the administrator
   ansible.builtin.command:
     argv: [python3, -I, "-", "{{ 'look' if ansible_check_mode else 'set' }}"]
     stdin: "{{ lookup('cluster.core.template', 'password.py.j2') }}"
   register: __grafana_set_password
-  check_mode: false # in check mode, it only compares
-  changed_when: __grafana_set_password.stdout | length > 0 # it prints its changes
+  check_mode: false # runs in check mode too, but then only compares
+  changed_when: __grafana_set_password.stdout | length > 0 # the script prints what it changed

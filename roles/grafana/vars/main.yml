@@ -11,7 +11,7 @@ __grafana_dashboards: /etc/grafana/dashboards
 __grafana_sandbox: /etc/systemd/system/grafana-server.service.d/40-sandbox.conf
 __grafana_healthy: "python3 -I -c {{ lookup('cluster.core.template', 'healthy.py.j2') | quote }}"
 
-# Grafana cannot check its configuration. This command detects syntax errors. Grafana reports other errors when it starts.
+# Grafana has no command that checks its configuration. This command finds syntax errors; other errors only show at startup.
 __grafana_check_config: >-
   python3 -I -c 'import configparser, sys; configparser.RawConfigParser(strict=True).read_string(open(sys.argv[1]).read())' %s
 __grafana_check_json: python3 -I -m json.tool %s /dev/null

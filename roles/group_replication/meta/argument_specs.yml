@@ -21,7 +21,7 @@ argument_specs:
       group_replication_nodes:
         type: list
         elements: str
-        description: Names of the nodes with data, in the same order on all of them.
+        description: Names of the nodes with data. The list must have the same order on every node.
       group_replication_members:
         type: list
         elements: str
@@ -73,7 +73,7 @@ argument_specs:
             type: str
             required: true
             choices: [read, write, owner]
-            description: Privileges on these schemas.
+            description: The account's privileges on its schemas.
       group_replication_watcher:
         type: str
         description: System account that may monitor the server over its socket. Empty for none.
@@ -82,7 +82,7 @@ argument_specs:
         description: Additional server variables.
       group_replication_my_cnf:
         type: str
-        description: Additional lines for the server's section of the configuration. `settings` override them.
+        description: Additional lines for the server's section of the configuration. group_replication_settings overrides them.
       group_replication_time_zone:
         type: str
         description: Server time zone, such as Europe/Athens. Empty for the node's time zone.

@@ -12,4 +12,4 @@
             'passwords': lookup('cluster.core.secret', account['secret'], valid=true)})) -%}
       {%- endfor -%}
       {{ found }}
-  no_log: true # passwords
+  no_log: true # the arguments contain passwords

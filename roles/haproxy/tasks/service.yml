@@ -8,7 +8,8 @@
     restart_config: ["{{ __haproxy_sandbox }}"]
     restart_existing: false
     check: "{{ __haproxy_check }} /etc/haproxy/haproxy.cfg"
-    # The sandbox sets the mode of the socket, but a haproxy that ran before the cluster gets it only at its next start.
+    # The sandbox drop-in restricts the master socket. A haproxy that was running before this role gets the drop-in only at its
+    # next start, so the check also runs chmod.
     healthy: "{{ __haproxy_healthy }} && { chmod -f o= /run/haproxy-master.sock || true; }"
     parts: "{{ __haproxy_server_states }}"
     helpers: ["{{ __haproxy_wait_script }}", "{{ __haproxy_authorities }}"]

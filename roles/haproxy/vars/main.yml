@@ -54,12 +54,13 @@ __haproxy_has_response_timeout: >-
 __haproxy_has_connection_variables: >-
   {{ (__haproxy_packages_result['versions'] | default({}))['haproxy'] | default('0') is version('2.5', '>=') }}
 
-# Addresses of the statistics. The loopback address is always among them, because the role requests /healthz there.
+# Addresses on which the statistics listen. They always include the loopback address, where the role requests /healthz.
 __haproxy_stats_binds: >-
   {{ [haproxy_stats['address']] if haproxy_stats['address'] in ['*', '0.0.0.0', '127.0.0.1']
      else [haproxy_stats['address'], '127.0.0.1'] }}
 
-# Connections beyond haproxy_maxconn. All frontends together can use half of them, and health checks and monitoring the rest.
+# Connections that are allowed beyond haproxy_maxconn. The frontends together can use half of this reserve; the other half is left
+# for health checks and monitoring.
 __haproxy_reserve: 100
 
 # Open files that haproxy needs: two for each connection, and some for the process itself.
@@ -75,7 +76,8 @@ __haproxy_healthy: >-
   printf "GET /healthz HTTP/1.0\r\n\r\n" >&3 && timeout 2 grep -q "^ok {{ __haproxy_mark }}" <&3' ||
   { echo "no process with the new configuration answers on port {{ haproxy_stats['port'] }}" >&2; exit 1; }
 
-# Prints the state of each server that may get connections. INI: not checked yet (haproxy's management guide, "show stat").
+# Prints the state of each server that may get connections. The check status INI means that the server has not been checked yet
+# (haproxy's management guide, "show stat").
 __haproxy_server_states: >-
   echo "show stat -1 4 -1" | socat - /run/haproxy/admin.sock | awk -F, '$2 && !/^#/ && $18 !~ /^(MAINT|DRAIN)/
   {print ($37 ~ /INI/ ? "starting" : $18 ~ /^DOWN/ ? "down" : "up") " servers of " $1 "/" $2}'

@@ -7,16 +7,18 @@ hardening_banner: |-
 # The administrator's account, which Ansible uses as well. Other accounts cannot read its home.
 hardening_admin_user: admin
 
-# Time window for security updates. start: time of day on this node. minutes: length of the window, at whose end the node only
-# finishes the current package. reboot: whether the node reboots if an update requires it.
+# Time window for security updates.
+#   start: The time of day, in the node's time zone.
+#   minutes: The length of the window. When it ends, the node finishes the current package and stops.
+#   reboot: Whether the node reboots if an update requires it.
 hardening_updates:
   enabled: true
   start: "02:00"
   minutes: 60
   reboot: false
 
-# Kernel settings; * stands for all network interfaces. Files in /etc/sysctl.d with a later name override them, such as the one
-# with the topology's system.sysctl. If a node cannot change a setting, its file has the setting as a comment.
+# Kernel settings; * stands for all network interfaces. Files in /etc/sysctl.d with a later name override them, for example the
+# file with the topology's system.sysctl. A setting that a node cannot change is written to its file as a comment.
 hardening_sysctl:
   # Ignore redirects and source routes, which could lead packets to an attacker.
   net.ipv4.conf.*.accept_redirects: 0
@@ -32,7 +34,7 @@ hardening_sysctl:
   net.ipv4.conf.*.rp_filter: 1
   # Log packets from impossible addresses. The kernel limits their number.
   net.ipv4.conf.*.log_martians: 1
-  # Use no memory for a flood of half-open connections. Ignore resets of connections that are already closed.
+  # Use SYN cookies against floods of half-open connections. Ignore resets for connections in TIME-WAIT (RFC 1337).
   net.ipv4.tcp_syncookies: 1
   net.ipv4.tcp_rfc1337: 1
   # Do not amplify attacks on others, and do not log invalid answers of broken routers.
@@ -41,7 +43,7 @@ hardening_sysctl:
   # Hide kernel addresses, which exploits need, and show the kernel's log to root only.
   kernel.kptr_restrict: 2
   kernel.dmesg_restrict: 1
-  # A process can inspect only its children, and measure only its own account's processes.
+  # A process can trace only its children, and unprivileged accounts cannot use perf.
   kernel.yama.ptrace_scope: 1
   kernel.perf_event_paranoid: 3
   # Disable interfaces that many exploits of recent years used, and that no service of the cluster needs.
@@ -50,7 +52,7 @@ hardening_sysctl:
   vm.unprivileged_userfaultfd: 0
   dev.tty.ldisc_autoload: 0
   kernel.kexec_load_disabled: 1
-  # Permit sync, remount read-only and reboot on the console's keyboard (16 + 32 + 128), for a node that hangs.
+  # Permit only the SysRq keys for sync, remount read-only and reboot (16 + 32 + 128), to recover a node that hangs.
   kernel.sysrq: 176
   # Write no core dumps of privileged programs. Each dump has its own name.
   fs.suid_dumpable: 0
@@ -63,7 +65,7 @@ hardening_sysctl:
 
 # Kernel modules that cannot be loaded, not even by a new device or a new socket.
 hardening_modules:
-  # protocols that no service of the cluster uses. Any account could exploit past vulnerabilities in them.
+  # Protocols that no service of the cluster uses. Any account could exploit vulnerabilities in them.
   - dccp
   - sctp
   - rds
@@ -76,14 +78,14 @@ hardening_modules:
   - appletalk
   - x25
   - n_hdlc
-  # file systems of removable media, which the kernel parses
+  # File systems of removable media, whose untrusted content the kernel would parse.
   - cramfs
   - freevxfs
   - hfs
   - hfsplus
   - jffs2
   - udf
-  # devices that can copy data, or read memory from outside
+  # Drivers for devices with which someone at the machine could copy data or read memory.
   - usb-storage
   - uas
   - firewire-core

@@ -16,15 +16,15 @@ argument_specs:
           enabled:
             type: bool
             required: true
-            description: Whether they are installed automatically.
+            description: Whether security updates are installed automatically.
           start:
             type: str
             required: true
-            description: Beginning of the window in the node's time zone, HH:MM.
+            description: Start of the window in the node's time zone, in the format "HH:MM".
           minutes:
             type: int
             required: true
-            description: Length of the window. At its end, the node only finishes the current package.
+            description: Length of the window in minutes. When it ends, the node finishes the current package and stops.
           reboot:
             type: bool
             required: true

@@ -5,4 +5,4 @@
     stdin: "{{ lookup('cluster.core.program', 'hardening.node') }}"
   register: __hardening_state
   check_mode: false
-  changed_when: false # it changes nothing
+  changed_when: false # the program only reads

@@ -45,5 +45,5 @@
     stdin: "{{ lookup('cluster.core.program', 'hardening.node') }}"
   register: __hardening_apply
   when: (__hardening_state.stdout | from_json).live | length > 0
-  check_mode: false # in check mode it only lists
-  changed_when: __hardening_apply.stdout | length > 0 # it prints what it changed
+  check_mode: false # runs in check mode too, but then only lists the changes
+  changed_when: __hardening_apply.stdout | length > 0 # the program prints what it changed

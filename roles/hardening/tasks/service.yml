@@ -4,5 +4,5 @@
     service: "{{ __hardening_timer }}"
     restart_config: # a timer cannot reload
       - "{{ __hardening_timer_drop_in }}"
-    canary: true # if the timer starts on one node, it starts on all
+    canary: true # if the timer starts on the first node, the other nodes can follow in parallel
   when: hardening_updates['enabled']

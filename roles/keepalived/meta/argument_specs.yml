@@ -8,7 +8,7 @@ argument_specs:
         description: Address of this node.
       keepalived_interface:
         type: str
-        description: Interface for the virtual IPs. The default is the one with the node's address.
+        description: Interface for the virtual IPs. The default is the interface that has keepalived_address.
       keepalived_instances:
         type: list
         elements: dict
@@ -25,11 +25,11 @@ argument_specs:
           priority:
             type: int
             required: true
-            description: Priority from 1 to 254. The node with the highest one holds the address.
+            description: Priority from 1 to 254. The node with the highest priority holds the address.
           virtual_address:
             type: str
             required: true
-            description: The virtual IP with its prefix length.
+            description: The virtual IP with its prefix length, for example 10.0.0.100/24.
           peers:
             type: list
             elements: str
@@ -40,7 +40,7 @@ argument_specs:
             description: This node's address for the instance, if it is not keepalived_address.
           interface:
             type: str
-            description: Interface that gets the virtual address, if it is not the one of the advertisements.
+            description: Interface that gets the virtual IP, if that is not the interface on which advertisements are sent.
           config:
             type: str
             description: Additional lines for the vrrp_instance block.
@@ -52,13 +52,15 @@ argument_specs:
         description: Whether the node with the highest priority takes its address back when it is available again.
       keepalived_drained:
         type: bool
-        description: Whether this node gives up its addresses when its configuration changes, also without preemption.
+        description: >-
+          Whether this node is drained. It then gives up its addresses when its configuration changes, even if keepalived_preempt
+          is false.
       keepalived_unicast:
         type: bool
         description: Whether advertisements are sent to each peer, instead of by multicast.
       keepalived_notify:
         type: str
-        description: Your program that is called when an instance changes its state. Empty if there is none.
+        description: Your own program, which is called when an instance changes its state. Empty if there is none.
       keepalived_service:
         type: str
         description: Unit that must run on a node that holds an address. Empty if there is none.
@@ -67,14 +69,15 @@ argument_specs:
         description: URL that returns a 2xx status while the service works. Empty if it is not checked.
       keepalived_servers_url:
         type: str
-        description: URL that returns status 503 while the service works, but has no server. Empty if it is not checked.
+        description: >-
+          URL that returns status 503 while the service works but has no healthy backend server. Empty if it is not checked.
       keepalived_servers_peers:
         type: list
         elements: str
-        description: The same URL of the other nodes.
+        description: The URLs that correspond to keepalived_servers_url on the other nodes.
       keepalived_servers_patience:
         type: int
-        description: Seconds after which a node without a server gives its addresses to one that has some.
+        description: Seconds after which a node without a healthy backend server gives its addresses to a node that has one.
       keepalived_extra_config:
         type: str
         description: Additional blocks for the end of keepalived.conf.

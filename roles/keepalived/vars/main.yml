@@ -3,7 +3,7 @@ __keepalived_packages: [keepalived]
 __keepalived_user: keepalived_script
 __keepalived_library: /usr/local/lib/keepalived
 
-# Directory of the track files. It is not /run itself, because keepalived watches all files beside a track file.
+# Directory of the track files. It is not /run itself, because keepalived watches the whole directory of a track file.
 __keepalived_track_files: /run/keepalived-follow
 __keepalived_states: /run/keepalived-states
 

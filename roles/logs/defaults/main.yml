@@ -1,11 +1,12 @@
 ---
-# Nodes that receive logs: [{name: mon1, address: 10.0.0.31}]. Each receives all logs.
+# Nodes that receive logs, for example [{name: mon1, address: 10.0.0.31}]. Each receives all logs.
 logs_receivers: []
-# Log files of services on this node that are not in the journal: [{service: nginx, path: /var/log/nginx/*.log}]
+# Log files of services on this node that do not log to the journal, for example [{service: nginx, path: /var/log/nginx/*.log}].
 logs_files: []
 # Maximum size of the queue on this node's disk for each receiver that is unreachable.
 logs_queue_size: 1g
-# Whether this node receives logs, its address for them, and the nodes that send: [{name: web1, address: 10.0.0.21}]
+# Whether this node receives logs, the address on which it listens, and the nodes that send logs to it, for example [{name: web1,
+# address: 10.0.0.21}].
 logs_receives: false
 logs_address: "{{ ansible_facts['default_ipv4']['address'] }}"
 logs_senders: []
@@ -20,7 +21,8 @@ logs_keep_security_days: 180
 logs_keep_megabytes: 0
 # Free space in MiB below which a receiver accepts no logs. On a small disk, the limit is a tenth of the disk.
 logs_reserve_megabytes: 256
-# Endpoints to which a receiver sends all logs: [{name: search, kind: elasticsearch, url: "https://192.0.2.9:9200"}]
+# Endpoints to which a receiver forwards all logs, for example [{name: search, kind: elasticsearch, url:
+# "https://192.0.2.9:9200"}].
 logs_ship: []
-# Name of the cluster in the records for these endpoints.
+# Name of the cluster. It is added to the records that are sent to the endpoints.
 logs_cluster: cluster

@@ -11,15 +11,15 @@ argument_specs:
           name:
             type: str
             required: true
-            description: Name, as in its certificate.
+            description: Name of the node, as in its certificate.
           address:
             type: str
             required: true
-            description: IP address.
+            description: IP address of the node.
       logs_files:
         type: list
         elements: dict
-        description: Log files of services on this node that are not in the journal.
+        description: Log files of services on this node that do not log to the journal.
         options:
           service:
             type: str
@@ -61,8 +61,8 @@ argument_specs:
       logs_keep_megabytes:
         type: int
         description: >-
-          Maximum size of all logs on a receiver, in MiB; 0 for no limit. The oldest logs are removed first, and security
-          logs only if there are no others.
+          Maximum size of all logs on a receiver, in MiB; 0 for no limit. The oldest logs are removed first. Security logs are
+          removed only if no other logs are left.
       logs_reserve_megabytes:
         type: int
         description: >-
@@ -80,18 +80,19 @@ argument_specs:
             type: str
             required: true
             choices: [elasticsearch, loki]
-            description: Protocol of the endpoint. OpenSearch uses the one of Elasticsearch.
+            description: Protocol of the endpoint. For OpenSearch, use elasticsearch.
           url:
             type: str
             required: true
-            description: URL of the endpoint, without the path for log records.
+            description: Base URL of the endpoint, without the API path (/_bulk or /loki/api/v1/push).
           index:
             type: str
             description: >-
-              Index of Elasticsearch, such as cluster-%Y.%m.%d. The time of each record replaces the placeholders (strftime(3)).
+              Only for elasticsearch. Name of the index, for example cluster-%Y.%m.%d. The placeholders are filled with the time
+              of each record (strftime(3)).
           tenant:
             type: str
-            description: Tenant of Loki. Empty for none.
+            description: Only for loki. Name of the tenant, or empty for none.
           ca:
             type: str
             description: >-
@@ -109,4 +110,4 @@ argument_specs:
             description: Name of the secret with the password, key or token.
       logs_cluster:
         type: str
-        description: Name of the cluster in the records for these endpoints.
+        description: Name of the cluster. It is added to the records that are sent to the endpoints.

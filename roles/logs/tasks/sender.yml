@@ -13,11 +13,11 @@
 - name: Send logs
   cluster.core.service_config:
     service: "{{ __logs_sender }}"
-    restart_config: # a reload (HUP) only reopens the log files
+    restart_config: # all changes need a restart, because a reload (HUP) only reopens the log files
       - "{{ __logs_sender_config }}"
       - "{{ __logs_sender_program }}"
       - "{{ __logs_sender_unit }}"
       - "{{ logs_certificate }}"
       - "{{ logs_authority }}"
     check: "{{ __logs_check }} {{ __logs_sender_config }}"
-    canary: true # logs wait on the disk during a restart
+    canary: true # nodes may restart in parallel, because logs wait on disk meanwhile

@@ -40,6 +40,6 @@
       - "{{ __logs_shipper_unit }}"
       - "{{ __logs_shipper_program }}"
     reload: false
-    canary: true # received logs are stored during a restart
+    canary: true # nodes may restart in parallel, because received logs are stored meanwhile
     healthy: test -s /run/{{ __logs_shipper }}/status.json
   when: logs_ship | length > 0

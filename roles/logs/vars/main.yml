@@ -29,7 +29,8 @@ __logs_security_folder: /var/log/cluster/security
 __logs_security_files:
   - {service: auditd, path: /var/log/audit/audit.log}
   - {service: dpkg, path: /var/log/dpkg.log}
-# Checks a configuration. rsyslogd requires its directories, so those that only exist while the unit runs are replaced by others.
+# Checks a configuration. rsyslogd requires that the directories in it exist, so those that systemd creates only for the running
+# unit are replaced with existing ones.
 __logs_check: >-
   sh -ec 'sed "s#/run/cluster-log-[a-z]*/#{{ logs_certificate }}/#; s#/var/lib/cluster-log-[a-z]*#/var/spool/rsyslog#"
   "$0" | rsyslogd -N1 -f /dev/stdin'

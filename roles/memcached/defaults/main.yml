@@ -7,5 +7,5 @@ memcached_accounts: []
 # Directory with cert.pem and key.pem; empty for no TLS.
 memcached_certificate: ""
 memcached_authority: /etc/cluster/certificates/ca.pem
-# Seconds between two measurements for node_exporter; 0 for none.
+# Seconds between two updates of the metrics for node_exporter. 0 turns the metrics off.
 memcached_metrics_seconds: 0

@@ -5,7 +5,7 @@ argument_specs:
     options:
       memcached_cache:
         type: str
-        description: Name of the cache, for its metrics.
+        description: Name of the cache. It is a label of the metrics.
       memcached_address:
         type: str
         description: Address to listen on.
@@ -30,4 +30,4 @@ argument_specs:
         description: File with the root certificate.
       memcached_metrics_seconds:
         type: int
-        description: Seconds between two measurements for node_exporter; 0 for none.
+        description: Seconds between two updates of the metrics for node_exporter. 0 turns the metrics off.

@@ -9,13 +9,13 @@ __memcached_certificates: "{{ [memcached_certificate] if memcached_certificate e
 __memcached_sasl_option: " --enable-sasl"
 __memcached_tls_options: " --enable-ssl -o ssl_chain_cert={{ memcached_certificate }}/cert.pem,ssl_key={{ memcached_certificate }}/key.pem"
 __memcached_drop_in: /etc/systemd/system/memcached.service.d/50-cluster.conf
-# Separate, because a change of the other file restarts memcached, which empties the cache.
+# The restart policy has a separate drop-in, because a change of 50-cluster.conf restarts memcached and so empties the cache.
 __memcached_restart: /etc/systemd/system/memcached.service.d/60-restart.conf
 __memcached_reporter: cluster-memcached-metrics
 __memcached_reporter_unit: /etc/systemd/system/cluster-memcached-metrics.service
 __memcached_reporter_program: /usr/local/lib/cluster/memcached-reporter
 
-# Restrictions of both units. They run as the account of the package, and write only to /run.
+# Restrictions for the units of memcached and its reporter. Both run as the package's account, and write only to /run.
 __memcached_sandbox: |-
   User=memcache
   Group=memcache

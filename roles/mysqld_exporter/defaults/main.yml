@@ -4,7 +4,7 @@ mysqld_exporter_port: 9104
 # Directory with the node's certificate and key, and the CA certificate. Role certificates creates both.
 mysqld_exporter_certificate: /etc/cluster/certificates/monitoring
 mysqld_exporter_authority: /etc/cluster/certificates/ca.pem
-# Name of the database account and the system account. The role of the database creates the database account.
+# Name of both the system account and the database account of the exporter. The database's role creates the database account.
 mysqld_exporter_account: prometheus
 # Whether to collect MariaDB's replication status.
 mysqld_exporter_replicates: false

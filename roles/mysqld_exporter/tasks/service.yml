@@ -8,7 +8,7 @@
       - "{{ __mysqld_exporter_sandbox }}"
       - "{{ __mysqld_exporter_web }}"
     reload: false
-    canary: true # clients do not use it
+    canary: true # nodes may restart in parallel, because no client traffic passes through the exporter
     healthy: >-
       python3 -c 'import socket; socket.create_connection(("{{ mysqld_exporter_address }}", {{ mysqld_exporter_port }}), 1)'
     timeout: 30

@@ -1,10 +1,9 @@
 ---
-# Interfaces to configure: physical ones first, then bonds, then VLANs. Others are not changed.
-# {name, kind: physical|bond|vlan, members, mode, id, link, bond, vlans, addresses, dhcp, mtu, routes: [{to, via}]}; see
-# meta/argument_specs.yml.
+# Interfaces to configure: physical ones first, then bonds, then VLANs. Interfaces that are not listed are not changed.
+# meta/argument_specs.yml describes the fields.
 network_interfaces: []
 
-# Whether to take over interfaces from ifupdown, NetworkManager or netplan. Otherwise, the role refuses to change these.
+# Whether to take over interfaces from ifupdown, NetworkManager or netplan. If false, the role refuses to change such interfaces.
 network_take_over: false
 
 # Seconds after which the node restores its old configuration, unless the control machine has opened a new connection.

@@ -51,7 +51,7 @@ argument_specs:
           dhcp:
             type: bool
             required: true
-            description: Whether it gets an address by DHCP.
+            description: Whether the interface gets an address by DHCP.
           mtu:
             type: int
             required: true

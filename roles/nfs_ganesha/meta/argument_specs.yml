@@ -5,7 +5,7 @@ argument_specs:
     options:
       nfs_ganesha_address:
         type: str
-        description: Address to listen on. GlusterFS must have the same address.
+        description: Address to listen on. It must be the node's glusterfs_address.
       nfs_ganesha_shares:
         type: list
         elements: str

@@ -15,7 +15,7 @@ __nfs_ganesha_files: >-
   {%- endfor -%}
   {{ found }}
 
-# The server acts for the owners of all files.
+# The server needs these capabilities, because it acts on behalf of all file owners.
 __nfs_ganesha_sandbox: |-
   CapabilityBoundingSet=CAP_CHOWN CAP_DAC_OVERRIDE CAP_DAC_READ_SEARCH CAP_FOWNER CAP_FSETID CAP_SETGID CAP_SETUID CAP_SYS_RESOURCE
   NoNewPrivileges=yes

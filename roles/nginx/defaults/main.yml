@@ -1,9 +1,8 @@
 ---
-# Frontends: {name, mode: http|tcp, binds: ['*:80'], backend or redirect_port, tls: {certificate, minimum, hsts}}.
+# Frontends: the ports that clients connect to. meta/argument_specs.yml describes their fields.
 nginx_frontends: []
 
-# Backends: {name, mode, balance: roundrobin|leastconn|source, check: {...}, sticky: none|cookie|source, cookie, retries,
-# timeout_connect_ms, timeout_server_ms, servers: [{name, address, port, weight, backup}]}; see meta/argument_specs.yml.
+# Backends: the pools of servers that get the traffic. meta/argument_specs.yml describes their fields.
 nginx_backends: []
 
 # Address of the counters (/status) and the health of the load balancer itself (/healthz).

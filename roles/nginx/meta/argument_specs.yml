@@ -21,40 +21,42 @@ argument_specs:
             type: list
             elements: str
             required: true
-            description: Addresses to listen on, as '*:80' or '10.0.0.1:80'.
+            description: Addresses to listen on, for example '*:80' or '10.0.0.1:80'.
           backend:
             type: str
-            description: Name of the backend for all traffic that is not in hosts.
+            description: Name of the backend for all traffic that matches no entry of `hosts`.
           redirect_port:
             type: int
-            description: Port of the frontend with TLS to which clients are redirected, instead of a backend.
+            description: If set, the frontend has no backend, and redirects clients to HTTPS on this port.
           hosts:
             type: list
             elements: dict
-            description: Backends for certain host names and paths, the most specific names first.
+            description: Routes that choose a backend by host name and path. List the most specific names first.
             options:
               names:
                 type: list
                 elements: str
                 required: true
-                description: Host names in lower case, or patterns such as *.example.com. The last list may be empty, for all others.
+                description: >-
+                  Host names in lower case, or patterns such as *.example.com. In the last entry, an empty list matches all other
+                  names.
               paths:
                 type: list
                 elements: dict
                 required: true
-                description: Path prefixes, the longest first. In mode tcp, only / is possible.
+                description: The backend for each path prefix, longest prefix first. In mode tcp, only / is possible.
                 options:
                   path:
                     type: str
                     required: true
-                    description: Path. It also matches all paths below it.
+                    description: Path prefix. It matches this path and all paths below it.
                   backend:
                     type: str
                     required: true
                     description: Name of the backend.
               certificate:
                 type: str
-                description: Directory of the certificate for these names, if it is not that of the frontend.
+                description: Directory of the certificate for this entry's host names, if it differs from the frontend's certificate.
           limit:
             type: dict
             description: Maximum rate of requests from one client address. Further requests get status 429.
@@ -62,11 +64,11 @@ argument_specs:
               requests:
                 type: int
                 required: true
-                description: Number of requests.
+                description: Number of requests that are allowed per period.
               period_ms:
                 type: int
                 required: true
-                description: Period in milliseconds.
+                description: Length of the period in milliseconds.
           accept_proxy:
             type: bool
             description: Whether each connection must begin with the PROXY protocol.
@@ -100,7 +102,7 @@ argument_specs:
       nginx_backends:
         type: list
         elements: dict
-        description: Servers, and how they are chosen.
+        description: Pools of servers, and how traffic is distributed in each pool.
         options:
           name:
             type: str
@@ -122,11 +124,11 @@ argument_specs:
               name:
                 type: str
                 required: true
-                description: Name in their certificates, which is also sent to them (SNI). Empty if there is none.
+                description: Name that the servers' certificates must have. It is also sent as SNI. Empty if there is none.
               verify:
                 type: bool
                 required: true
-                description: Whether their certificates are verified.
+                description: Whether the servers' certificates are verified.
               authority:
                 type: str
                 required: true
@@ -139,7 +141,9 @@ argument_specs:
           check:
             type: dict
             required: true
-            description: Health check. nginx only watches requests of clients, and does not use path, host and expect.
+            description: >-
+              Health check of the servers. nginx sends no checks of its own and only watches client requests, so it ignores the
+              fields path, host and expect.
             options:
               type:
                 type: str
@@ -169,19 +173,19 @@ argument_specs:
                 description: Failed checks after which a server is down.
               rise:
                 type: int
-                description: Successful checks after which it is up again.
+                description: Successful checks after which a server is up again.
           sticky:
             type: str
             required: true
             choices: [none, cookie, source]
-            description: How requests of a client are sent to the same server.
+            description: How the requests of a client are kept on the same server (by a cookie, or by source address).
           cookie:
             type: str
             description: Name of the cookie, if sticky is cookie.
           retries:
             type: int
             required: true
-            description: Number of retries of a connection or a safe request.
+            description: How often a failed connection or a failed safe request (GET, HEAD, OPTIONS) is retried.
           retry_timeouts:
             type: bool
             description: Whether a safe request is also sent again after timeout_server_ms. The default is true.
@@ -192,7 +196,7 @@ argument_specs:
           timeout_server_ms:
             type: int
             required: true
-            description: Milliseconds until a server begins its response.
+            description: Milliseconds that a server may take to begin its response.
           timeout_stream_ms:
             type: int
             description: Milliseconds for which WebSockets, event streams, gRPC calls and TCP connections may be silent.
@@ -210,7 +214,7 @@ argument_specs:
             type: list
             elements: dict
             required: true
-            description: The servers.
+            description: The servers of the backend.
             options:
               name:
                 type: str
@@ -232,7 +236,7 @@ argument_specs:
                 description: Whether the server gets traffic only while all others are down.
               options:
                 type: str
-                description: Additional parameters for its server line.
+                description: Additional parameters for the server's line in the upstream block.
       nginx_stats:
         type: dict
         description: Statistics of the load balancer.
@@ -240,7 +244,7 @@ argument_specs:
           address:
             type: str
             required: true
-            description: Address to listen on, besides the loopback address.
+            description: Address to listen on, in addition to the loopback address.
           port:
             type: int
             required: true

@@ -4,7 +4,7 @@
     files: "{{ __nginx_helper_files + __nginx_config_files }}"
   vars:
     __nginx_config_files:
-      - path: "{{ __nginx_status_users[0] }}" # read at each request
+      - path: "{{ __nginx_status_users[0] }}" # nginx reads this file at each request, so it needs no reload
         content: "stats:{{ __nginx_status_passwords[0] | cluster.core.ssha }}\n"
         group: www-data
         mode: "0640"

@@ -6,11 +6,11 @@ __nginx_config: "{{ lookup('cluster.core.template', 'nginx.conf.j2') }}"
 # Identifies this configuration. The running process returns it at /healthz, so the role notices a failed reload.
 __nginx_mark: "{{ __nginx_config | hash('sha256') | truncate(12, true, '') }}"
 
-# Whether HTTP/2 has its own directive. From 1.25.1 on, the parameter of `listen` causes a warning.
+# Whether nginx has the directive `http2`. From 1.25.1 on, the older parameter `listen ... http2` causes a warning.
 __nginx_has_http2: >-
   {{ (__nginx_packages_result['versions'] | default({}))['nginx-light'] | default('0') is version('1.25.1', '>=') }}
 
-# Addresses of the statistics. The loopback address is always among them, because the role requests /healthz there.
+# Addresses on which the statistics listen. They always include the loopback address, where the role requests /healthz.
 __nginx_stats_binds: >-
   {{ [nginx_stats['address']] if nginx_stats['address'] in ['*', '0.0.0.0', '127.0.0.1']
      else [nginx_stats['address'], '127.0.0.1'] }}
@@ -51,8 +51,8 @@ __nginx_healthy: >-
 # Succeeds if the node holds a virtual IP.
 __nginx_in_use: grep -qsx MASTER /run/keepalived-states/*
 
-# Passwords for the statistics, the oldest first. While the password is rotated, there are two. This order does not change when
-# the newer one becomes the current one, so neither do the files.
+# Passwords for the statistics. During a rotation, there are two. They are sorted by age, so that the files do not change when the
+# newer password becomes the current one.
 __nginx_status_passwords: >-
   {{ lookup('cluster.core.secret', 'stats_password', valid=true, numbered=true)
      | sort(attribute='number') | map(attribute='value') | list }}

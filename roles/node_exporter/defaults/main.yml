@@ -6,17 +6,17 @@ node_exporter_certificate: /etc/cluster/certificates/monitoring
 node_exporter_authority: /etc/cluster/certificates/ca.pem
 # Seconds between two checks of the node's services.
 node_exporter_interval_seconds: 15
-# systemd units to check: {name, balances}.
+# systemd units to check, each as {name, balances}. `balances` is true for the node's load balancer.
 node_exporter_units: []
 # Whether to report the state of the clock (chrony).
 node_exporter_clock: false
 # Directory with certificates whose validity is reported; empty for none.
 node_exporter_certificates: ''
-# Names of the certificates in use, which are the only ones reported; empty for all.
+# Names of the certificates to report. If the list is empty, all certificates in the directory are reported.
 node_exporter_certificate_names: []
-# Virtual IPs to check.
+# Virtual IPs for which the node reports whether it holds them.
 node_exporter_virtual_ips: []
-# Servers of backends to check: {backend, name, address, port, check, path, host, expect}.
+# Backend servers to check, because nginx has no health checks of its own. meta/argument_specs.yml describes the fields.
 node_exporter_backends: []
 # Backends of haproxy that use one server at a time: {name, servers}.
 node_exporter_one_at_a_time: []

@@ -30,7 +30,7 @@ argument_specs:
           balances:
             type: bool
             required: true
-            description: Whether it is the node's load balancer.
+            description: Whether the unit is the node's load balancer.
       node_exporter_clock:
         type: bool
         description: Whether to report the state of the clock.
@@ -40,15 +40,15 @@ argument_specs:
       node_exporter_certificate_names:
         type: list
         elements: str
-        description: Names of the certificates in use, which are the only ones reported. Empty for all.
+        description: Names of the certificates to report. If the list is empty, all certificates in the directory are reported.
       node_exporter_virtual_ips:
         type: list
         elements: str
-        description: Virtual IPs to check.
+        description: Virtual IPs for which the node reports whether it holds them.
       node_exporter_backends:
         type: list
         elements: dict
-        description: Servers of backends to check.
+        description: Backend servers to check, because nginx has no health checks of its own.
         options:
           backend:
             type: str
@@ -95,7 +95,7 @@ argument_specs:
             type: list
             elements: str
             required: true
-            description: Names of its servers, in the order of the configuration.
+            description: Names of the backend's servers, in the same order as in haproxy.cfg.
       node_exporter_databases:
         type: list
         elements: dict
@@ -108,11 +108,11 @@ argument_specs:
           address:
             type: str
             required: true
-            description: Address of its health check (role doorbell).
+            description: Address of the database's health check (role doorbell).
           port:
             type: int
             required: true
-            description: Port of its health check.
+            description: Port of the database's health check.
       node_exporter_runs:
         type: str
         description: File with the last runs of `cluster`, which control machines write. Empty for none.

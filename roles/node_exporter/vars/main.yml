@@ -11,10 +11,11 @@ __node_exporter_program_unit: /etc/systemd/system/cluster-metrics.service
 __node_exporter_settings: /etc/cluster/metrics.json
 __node_exporter_digests: /var/lib/cluster/files.json # digests of all files that cluster.core.managed_files has written
 
-# Mount points that are not disks of the node: those of its containers, and those that an engine adds if the node is a container.
+# Mount points that are not disks of the node: those of containers on the node, and those that the container engine adds if the
+# node itself is a container.
 __node_exporter_excluded_mount_points: ^/(dev|proc|run|sys|etc/.+|var/lib/docker/.+|var/lib/containers/storage/.+)($|/)
 __node_exporter_excluded_file_systems: >-
   ^(autofs|binfmt_misc|bpf|cgroup2?|configfs|debugfs|devpts|devtmpfs|fusectl|hugetlbfs|iso9660|mqueue|nsfs|proc|procfs|pstore|rpc_pipefs|securityfs|selinuxfs|squashfs|sysfs|tmpfs|tracefs)$
-# Only the collectors that alerts, dashboards and forecasts use. All collectors return four times as many metrics.
+# Only the collectors that alerts, dashboards and forecasts use. Enabling all collectors would give four times as many metrics.
 __node_exporter_collectors:
   [cpu, diskstats, filefd, filesystem, loadavg, meminfo, netdev, pressure, stat, textfile, time, uname, vmstat]

@@ -1,14 +1,15 @@
 ---
-# server: a time source of the cluster, even if its upstreams do not answer. client: uses the cluster's servers.
+# A `server` is a time source for the cluster, even if its upstreams do not answer. A `client` uses the cluster's servers.
 ntp_role: client
-# Address of a server from which it replies, even if the node has virtual IPs. Empty for any.
+# Only for a server: the address from which it replies, even if the node also has virtual IPs. Empty for any address.
 ntp_address: ""
-# The cluster's servers (for a client), and the other servers (for a server): [{name: t1, address: 10.0.0.11}]
+# A client lists the cluster's servers in ntp_servers. A server lists the other servers in ntp_peers. An example of both is
+# [{name: t1, address: 10.0.0.11}].
 ntp_servers: []
 ntp_peers: []
-# Upstreams of a server: addresses, or names of pools.
+# Only for a server: its upstream time sources, as addresses or names of pools.
 ntp_upstream: []
-# Networks with clients of a server.
+# Only for a server: the networks whose clients it answers.
 ntp_allow: []
 # Shortest and longest polling interval within the cluster, as powers of 2 in seconds.
 ntp_minpoll: 0

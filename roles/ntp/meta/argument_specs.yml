@@ -9,33 +9,33 @@ argument_specs:
         description: Whether this node is a time server of the cluster or a client.
       ntp_address:
         type: str
-        description: Address of a server from which it replies. Empty for any.
+        description: Only for a server. The address from which it replies, or empty for any address.
       ntp_servers:
         type: list
         elements: dict
-        description: Servers of the cluster, for a client.
+        description: Only for a client. The time servers of the cluster.
         options: &server
           name:
             type: str
             required: true
-            description: Name, for a comment in the configuration.
+            description: Name of the time server. It appears only as a comment in the configuration.
           address:
             type: str
             required: true
-            description: IP address.
+            description: IP address of the time server.
       ntp_peers:
         type: list
         elements: dict
-        description: The other servers of the cluster, for a server.
+        description: Only for a server. The other time servers of the cluster.
         options: *server
       ntp_upstream:
         type: list
         elements: str
-        description: Names or addresses of the upstreams of a server.
+        description: Only for a server. Names or addresses of its upstream time sources.
       ntp_allow:
         type: list
         elements: str
-        description: Networks with clients of a server, in CIDR form.
+        description: Only for a server. The networks whose clients it answers, in CIDR form.
       ntp_minpoll:
         type: int
         description: Shortest polling interval within the cluster, as a power of 2 in seconds.

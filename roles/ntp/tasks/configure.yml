@@ -6,7 +6,7 @@
   register: __ntp_waitunsynced_check
   when: ntp_role == 'server' and not ntp_upstream
   check_mode: false
-  changed_when: false # it changes nothing
+  changed_when: false # the command only reads
   failed_when: false # the exit code is the answer
 
 - name: Write the configuration of chrony

@@ -4,13 +4,13 @@ prometheus_port: 9090
 # Directory with the certificate and key for connections with clients and targets, and the CA certificate.
 prometheus_certificate: /etc/cluster/certificates/monitoring
 prometheus_authority: /etc/cluster/certificates/ca.pem
-# Name of the cluster, a label of all alerts.
+# Name of the cluster. It is added to all alerts as a label.
 prometheus_cluster: cluster
 prometheus_interval_seconds: 15
 prometheus_retention_seconds: 1296000
 # Maximum size of all metrics. The oldest are removed first; 0 for no limit.
 prometheus_retention_gigabytes: 0
-# Jobs: {name, scheme, path, targets: [{address, labels, params}]}. The default scheme is https with the certificate.
+# Scrape jobs with their targets. meta/argument_specs.yml describes their fields.
 prometheus_jobs: []
 # Alertmanagers, as address:port.
 prometheus_alertmanagers: []

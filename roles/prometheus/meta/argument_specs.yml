@@ -17,7 +17,7 @@ argument_specs:
         description: CA certificate that Prometheus trusts.
       prometheus_cluster:
         type: str
-        description: Name of the cluster, a label of all alerts.
+        description: Name of the cluster. It is added to all alerts as a label.
       prometheus_interval_seconds:
         type: int
         description: Seconds between two queries of each target.
@@ -30,7 +30,7 @@ argument_specs:
       prometheus_jobs:
         type: list
         elements: dict
-        description: Jobs with their targets.
+        description: Scrape jobs with their targets.
         options:
           name:
             type: str
@@ -56,10 +56,10 @@ argument_specs:
               labels:
                 type: dict
                 required: true
-                description: Labels of its metrics.
+                description: Labels that are added to the target's metrics.
               params:
                 type: dict
-                description: Parameters of the request.
+                description: URL parameters of the scrape request.
       prometheus_alertmanagers:
         type: list
         elements: str

@@ -4,7 +4,7 @@ __prometheus_service: prometheus
 __prometheus_arguments: /etc/default/prometheus
 __prometheus_config: /etc/prometheus/prometheus.yml
 __prometheus_rules: /etc/prometheus/cluster-rules.yml
-# A pattern, because promtool fails if a file with an exact name is missing.
+# The configuration names the rules file by a pattern, because promtool fails if an exactly named file is missing.
 __prometheus_rules_glob: /etc/prometheus/cluster-rules*.yml
 __prometheus_web: /etc/prometheus/web.yml
 __prometheus_consoles: /etc/prometheus/consoles

@@ -3,19 +3,19 @@ redis_cache: cache
 redis_engine: redis
 redis_address: "{{ ansible_facts['default_ipv4']['address'] }}"
 redis_port: 6379
-# Nodes with a server, and nodes with Sentinel: [{name: c1, address: 10.0.0.11}].
+# Nodes with a server, and nodes with Sentinel. An example of both is [{name: c1, address: 10.0.0.11}].
 redis_servers: []
 redis_sentinels: []
 redis_memory_megabytes: 1024
 redis_eviction: noeviction
 redis_persistence: snapshots
 redis_min_replicas: 1
-# Accounts of applications: [{name: shop, secret: cache_cache.shop, keys: ['*'], rights: write}].
+# Accounts of applications, for example [{name: shop, secret: cache_cache.shop, keys: ['*'], rights: write}].
 redis_accounts: []
-# Names of the secrets with the passwords of the cluster's accounts.
+# Names of the secrets with the passwords of the accounts `cluster` (administration) and `cluster_watcher` (health checks).
 redis_secret: cache_cache.cluster
 redis_watcher_secret: cache_cache.cluster_watcher
 redis_certificate: /etc/cluster/certificates/redis
 redis_authority: /etc/cluster/certificates/ca.pem
-# Seconds between two measurements for node_exporter; 0 for none.
+# Seconds between two updates of the metrics for node_exporter. 0 turns the metrics off.
 redis_metrics_seconds: 0

@@ -5,7 +5,7 @@ argument_specs:
     options:
       redis_cache:
         type: str
-        description: Name of the cache, which is also the name of the primary for clients of Sentinel.
+        description: Name of the cache. Clients of Sentinel use it as the master name.
       redis_engine:
         type: str
         choices: [redis, valkey]
@@ -24,11 +24,11 @@ argument_specs:
           name:
             type: str
             required: true
-            description: Name.
+            description: Name of the node.
           address:
             type: str
             required: true
-            description: IP address.
+            description: IP address of the node.
       redis_sentinels:
         type: list
         elements: dict
@@ -55,7 +55,7 @@ argument_specs:
         description: Whether the data is written to the disk, as snapshots or as a log of all writes.
       redis_min_replicas:
         type: int
-        description: Number of replicas without which the primary refuses writes.
+        description: Minimum number of connected replicas. With fewer, the primary refuses writes.
       redis_accounts:
         type: list
         elements: dict
@@ -64,24 +64,26 @@ argument_specs:
           name:
             type: str
             required: true
-            description: Name.
+            description: Name of the account.
           secret:
             type: str
             required: true
-            description: Name of the secret with its password.
+            description: Name of the secret with the account's password.
           keys:
             type: list
             elements: str
             required: true
-            description: Patterns of the keys that it can use.
+            description: Patterns of the keys that the account can use.
           rights:
             type: str
             required: true
             choices: [read, write, owner]
-            description: Whether it can read, also write, or also list and delete all keys.
+            description: >-
+              With read, the account can only read. With write, it can also write. With owner, it can also list and delete all
+              keys.
       redis_secret:
         type: str
-        description: Name of the secret with the password of the cluster's own account.
+        description: Name of the secret with the password of the account `cluster`, which manages the cache.
       redis_watcher_secret:
         type: str
         description: Name of the secret with the password for health checks.
@@ -93,4 +95,4 @@ argument_specs:
         description: CA certificate that signed the certificates of all nodes.
       redis_metrics_seconds:
         type: int
-        description: Seconds between two measurements for node_exporter; 0 for none.
+        description: Seconds between two updates of the metrics for node_exporter. 0 turns the metrics off.

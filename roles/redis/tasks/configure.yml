@@ -7,7 +7,7 @@
       {{ lookup('cluster.core.program', 'redis.main', path=__redis_program)
          + lookup('cluster.core.program', 'redis.reporter', path=__redis_reporter_program) }}
 
-# After a failover, the server and Sentinel change their own configuration. It is written only for a new node.
+# The server and Sentinel rewrite their own configuration files after a failover, so the role writes them only for a new node.
 - name: Let a new node follow the current primary
   cluster.core.redis:
     name: "{{ redis_cache }}"

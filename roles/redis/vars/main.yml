@@ -23,10 +23,10 @@ __redis_sentinel_port: 26379
 __redis_down_after_ms: 3000
 # If the Sentinels do not agree on a leader, they try again after twice this time.
 __redis_failover_timeout_ms: 5000
-# A primary without replicas refuses writes after this time, which is at most the time until it is replaced.
+# A primary that has lost its replicas refuses writes after this time. It must not exceed __redis_down_after_ms.
 __redis_max_lag_seconds: 3
 
-# 64 MiB, or a tenth of a larger memory.
+# Size of the replication backlog: a tenth of the memory limit, but at least 64 MiB.
 __redis_backlog_bytes: "{{ [64, redis_memory_megabytes // 10] | max * 1048576 }}"
 
 __redis_user: cluster
@@ -36,7 +36,7 @@ __redis_rights:
   read: "-@all +@read +@connection -@dangerous"
   write: "+@all -@admin -@dangerous +info"
   owner: "+@all -@admin -@dangerous +info +keys +sort +flushdb +flushall"
-# What clients need to find the primary.
+# The Sentinel commands that clients need to find the primary.
 __redis_sentinel_rights: >-
   -@all +@connection -@dangerous +ping +role +subscribe +psubscribe +sentinel|master +sentinel|masters
   +sentinel|replicas +sentinel|slaves +sentinel|sentinels +sentinel|get-master-addr-by-name

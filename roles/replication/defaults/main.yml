@@ -6,7 +6,7 @@ replication_engine: mariadb
 replication_node: "{{ inventory_hostname }}"
 replication_address: "{{ ansible_facts['default_ipv4']['address'] }}"
 replication_port: 3306
-# Names of the nodes with data, in the same order on all of them, and their addresses by name.
+# Names of the nodes with data, in the same order on every node, and their addresses by name.
 replication_nodes: ["{{ inventory_hostname }}"]
 replication_addresses: "{{ {inventory_hostname: replication_address} }}"
 # Addresses of standby servers, which replicate the database but acknowledge no writes.
@@ -22,7 +22,7 @@ replication_secret: database_main.cluster_replication
 # Seconds by which this node delays applying received transactions. 0 for no delay.
 replication_delay: 0
 replication_schemas: []
-# {name, secret: name of the secret with the password, schemas, rights: read|write|owner}
+# Accounts of applications. meta/argument_specs.yml describes their fields.
 replication_accounts: []
 # System account that may monitor the server over its socket. Empty for none.
 replication_watcher: ''
@@ -31,5 +31,5 @@ replication_settings: {}
 replication_my_cnf: ''
 # Server time zone, such as Europe/Athens. Empty for the node's time zone.
 replication_time_zone: ''
-# Percentage of the node's memory for the InnoDB buffer pool. Containers get 128 MB, as they cannot see their limit.
+# Percentage of the node's memory for the InnoDB buffer pool. Containers get 128 MB, because they cannot see their memory limit.
 replication_memory_percent: 40

@@ -22,10 +22,10 @@ argument_specs:
       replication_nodes:
         type: list
         elements: str
-        description: Names of the nodes with data, in the same order on all of them.
+        description: Names of the nodes with data. The list must have the same order on every node.
       replication_addresses:
         type: dict
-        description: Addresses of these nodes by name.
+        description: Address of each node in replication_nodes, by node name.
       replication_followers:
         type: list
         elements: str
@@ -74,7 +74,7 @@ argument_specs:
             type: str
             required: true
             choices: [read, write, owner]
-            description: Privileges on these schemas.
+            description: The account's privileges on its schemas.
       replication_watcher:
         type: str
         description: System account that may monitor the server over its socket. Empty for none.
@@ -83,7 +83,7 @@ argument_specs:
         description: Additional server variables.
       replication_my_cnf:
         type: str
-        description: Additional lines for the server's section of the configuration. `settings` override them.
+        description: Additional lines for the server's section of the configuration. replication_settings overrides them.
       replication_time_zone:
         type: str
         description: Server time zone, such as Europe/Athens. Empty for the node's time zone.

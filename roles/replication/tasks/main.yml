@@ -10,7 +10,7 @@
 
 - name: Create schemas and accounts
   ansible.builtin.include_tasks: "{{ replication_engine }}/accounts.yml"
-  # Replicas receive them from the primary.
+  # Only on the primary. Replicas receive the schemas and accounts by replication.
   when: (__replication_switchover['primary'] | default(__replication_result['primary']) | default('')) == replication_node
 
 - name: Set the replication delay

@@ -30,7 +30,7 @@
     restart_config: ["{{ __replication_config_file }}", "{{ __replication_pending_file }}", "{{ __replication_drop_in }}"]
     healthy: "{{ __replication_healthy }}"
     timeout: 600
-    roll_back: false # cluster.core.settings_trial tries new settings first
+    roll_back: false # no rollback is needed, because cluster.core.settings_trial has tried the new settings
     keep_running_if: "{{ __replication_is_primary }}"
   register: __replication_restart
 
@@ -48,5 +48,5 @@
     restart_config: ["{{ __replication_config_file }}", "{{ __replication_pending_file }}", "{{ __replication_drop_in }}"]
     healthy: "{{ __replication_healthy }}"
     timeout: 600
-    roll_back: false # cluster.core.settings_trial tries new settings first
+    roll_back: false # no rollback is needed, because cluster.core.settings_trial has tried the new settings
   when: __replication_restart['restart_omitted'] | default(false)

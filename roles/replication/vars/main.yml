@@ -21,7 +21,7 @@ __replication_engines:
     unit: mysql
     section: mysqld
     client: [mysql, --no-defaults]
-    # MySQL reads the files of this directory in the order of their names. These must come after the distribution's mysqld.cnf.
+    # MySQL reads the files of this directory in the order of their names. The prefix zz- puts these two after mysqld.cnf.
     folder: /etc/mysql/mysql.conf.d
     files: [zz-cluster.cnf, zz-settings.cnf]
     check: mysqld --defaults-file=%s --user=mysql --validate-config
@@ -38,15 +38,15 @@ __replication_pending_file: "/var/lib/cluster/{{ __replication_engine.unit }}-se
 __replication_program_settings: /etc/cluster/replication.json
 __replication_user: cluster_replication
 
-# Controls replication on this node: runs the steps of a switchover, for example.
+# The program that controls replication on this node. For example, it runs the steps of a switchover.
 __replication_program: /usr/local/lib/cluster/replication
 
-# MySQL needs the root certificate and the intermediate certificates in one file. The command creates it.
+# MySQL needs the root and the intermediate certificates in one file. The command below creates that file.
 __replication_authorities: /run/mysqld/authorities.pem
 __replication_write_authorities: >-
   cat {{ replication_authority }} {{ replication_certificate }}/cert.pem >{{ __replication_authorities }}
 
-# Succeeds if the server answers. A replica must also have applied the changes that it received, except with a delay.
+# Succeeds if the server answers. A replica must also have applied the changes that it received, unless it is a delayed replica.
 __replication_healthy: python3 {{ __replication_program }} healthy
 __replication_is_primary: "{{ __replication_engine.client | join(' ') }} -BNe 'SELECT @@read_only' | grep -qx 0"
 

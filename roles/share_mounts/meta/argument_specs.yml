@@ -6,7 +6,7 @@ argument_specs:
       share_mounts_list:
         type: list
         elements: dict
-        description: Shares to mount. Others that the role mounted before are unmounted.
+        description: Shares to mount. Shares that the role mounted earlier and that are no longer listed are unmounted.
         options:
           name:
             type: str
@@ -20,4 +20,4 @@ argument_specs:
             type: list
             elements: str
             required: true
-            description: Addresses of the nodes with a copy.
+            description: Addresses of the GlusterFS nodes that hold a copy of the share.

@@ -18,7 +18,7 @@
     names: "{{ __share_mounts_leftovers }}"
   when: __share_mounts_leftovers | length > 0
 
-- name: Remove the units of these shares
+- name: Remove the units of the shares that are no longer listed
   cluster.core.managed_files:
     files: "{{ __share_mounts_removed }}"
   when: __share_mounts_leftovers | length > 0

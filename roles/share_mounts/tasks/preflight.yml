@@ -5,7 +5,7 @@
     stdin: "{{ lookup('cluster.core.program', 'share_mounts.look') }}"
   register: __share_mounts_look
   check_mode: false
-  changed_when: false # it changes nothing
+  changed_when: false # the command only reads
 
 - name: Stop if a share cannot be mounted
   ansible.builtin.fail:

@@ -6,14 +6,14 @@
 - name: Mount each share
   cluster.core.service_config:
     service: "{{ item['unit'] }}"
-    enabled: false # the service above starts it
+    enabled: false # the unit of the previous task starts the mounts at boot
     healthy: mountpoint -q {{ item['path'] }}
     timeout: 60
   loop: "{{ __share_mounts_units.values() | list }}"
   loop_control:
     label: "{{ item['path'] }}"
 
-- name: Mount them again when needed
+- name: Run the service that remounts shares when needed
   cluster.core.service_config:
     service: "{{ __share_mounts_keeper }}"
     restart_config: ["{{ __share_mounts_folder }}/{{ __share_mounts_keeper }}.service", "{{ __share_mounts_program }}"]

@@ -3,4 +3,4 @@
   ansible.builtin.command:
     argv: [python3, -c, "{{ lookup('cluster.core.program', 'spare.stop_units') }}", "{{ __spare_units | to_json }}"]
   register: __spare_stopped
-  changed_when: __spare_stopped.stdout | length > 0 # it prints the stopped units
+  changed_when: __spare_stopped.stdout | length > 0 # the program prints the units that it stopped

@@ -6,14 +6,15 @@ ssh_trust_principal: cluster-nodes
 # Names and addresses of this node (for its host certificate), and of all nodes (whose host certificates are trusted).
 ssh_trust_principals: ["{{ inventory_hostname }}"]
 ssh_trust_host_patterns: "{{ ssh_trust_principals }}"
-# Nodes with another SSH port than 22, or another account than ssh_trust_user: {names: [...], port: 2222, user: deploy}.
+# Nodes whose SSH port is not 22, or whose account is not ssh_trust_user, for example {names: [db1], port: 2222, user: deploy}.
 ssh_trust_destinations: []
-# Addresses from which this node's user certificate is valid; empty for all.
+# Addresses from which this node's user certificate is valid. If the list is empty, it is valid from any address.
 ssh_trust_source_addresses: []
 ssh_trust_certificate_days: 365
 # Id of this node's user certificate, which the logs of other nodes show.
 ssh_trust_key_id: "{{ ssh_trust_user }} of {{ inventory_hostname }}"
-# Addresses of all nodes. Logins from there are checked for revoked certificates; empty for all addresses.
+# Addresses of all nodes. Logins from these addresses are checked for revoked certificates. If the list is empty, all logins are
+# checked.
 ssh_trust_node_addresses: []
 # Whether operators can log in (group cluster-operators of role access).
 ssh_trust_operators: false

@@ -8,19 +8,19 @@ argument_specs:
         description: Account for SSH between nodes.
       ssh_trust_principal:
         type: str
-        description: Principal in the certificate of that account, the same on all nodes.
+        description: Principal in the certificate of ssh_trust_user. It must be the same on all nodes.
       ssh_trust_principals:
         type: list
         elements: str
-        description: Names and addresses of this node.
+        description: Names and addresses of this node, for its host certificate.
       ssh_trust_host_patterns:
         type: list
         elements: str
-        description: Names and addresses (or patterns of them) of all nodes of the cluster.
+        description: Names and addresses (or patterns of them) of all nodes, whose host certificates this node trusts.
       ssh_trust_destinations:
         type: list
         elements: dict
-        description: Nodes with another SSH port than 22, or another account than ssh_trust_user.
+        description: Nodes whose SSH port is not 22, or whose account is not ssh_trust_user.
         options:
           names:
             type: list
@@ -30,7 +30,7 @@ argument_specs:
           port:
             type: int
             required: true
-            description: Port of its SSH server.
+            description: Port of the node's SSH server.
           user:
             type: str
             required: true
@@ -38,7 +38,8 @@ argument_specs:
       ssh_trust_source_addresses:
         type: list
         elements: str
-        description: Addresses or networks from which this node's user certificate is valid. Empty for all.
+        description: >-
+          Addresses or networks from which this node's user certificate is valid. If the list is empty, it is valid from anywhere.
       ssh_trust_certificate_days:
         type: int
         description: Validity of the certificates in days. A run renews them in the last third of this time.
@@ -48,7 +49,9 @@ argument_specs:
       ssh_trust_node_addresses:
         type: list
         elements: str
-        description: Addresses of all nodes. Logins from there are checked for revoked certificates. Empty for all addresses.
+        description: >-
+          Addresses of all nodes. Logins from these addresses are checked for revoked certificates. If the list is empty, all
+          logins are checked.
       ssh_trust_operators:
         type: bool
         description: Whether operators can log in (group cluster-operators of role access).
@@ -69,7 +72,7 @@ argument_specs:
         description: Number of keys that a client may offer.
       ssh_trust_max_startups:
         type: str
-        description: MaxStartups of the SSH server, start:rate:full.
+        description: MaxStartups of the SSH server, in the format "start:rate:full".
       ssh_trust_banner:
         type: bool
         description: Whether /etc/issue.net is shown before a login.

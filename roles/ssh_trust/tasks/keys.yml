@@ -10,8 +10,8 @@
       revoked: "{{ ssh_trust_revoked }}"
       over_ssh: "{{ ansible_connection | default('ssh') in ['ssh', 'smart', 'paramiko'] }}"
   register: __ssh_trust_keys
-  check_mode: false # in check mode it only reports
-  changed_when: (__ssh_trust_keys.stdout | from_json).made | length > 0 # the keys it made
+  check_mode: false # runs in check mode too, but then only reports
+  changed_when: (__ssh_trust_keys.stdout | from_json).made | length > 0 # the program lists the keys that it created
 
 - name: Stop if the changes would lock out accounts, or have no effect
   ansible.builtin.fail:

@@ -8,7 +8,7 @@
       - "{{ __ssh_trust_host_certificate }}"
     check: /usr/sbin/sshd -t
     canary: true # a configuration that works on one node works on all
-    enabled: "{{ __ssh_trust_socket == 'no' }}" # otherwise the socket starts it
+    enabled: "{{ __ssh_trust_socket == 'no' }}" # with socket activation, ssh.socket starts the server instead
     # The server must present its host certificate on its port.
     healthy: >-
       at=$(ss -Hltnp | awk -v pid="pid=$(systemctl show -P MainPID ssh)," 'index($0, pid) {print $4; exit}');
@@ -16,4 +16,4 @@
       ssh-keyscan -c -T 2 -t ed25519 -p "${at##*:}" "$host" 2>/dev/null | grep -q cert-v01
   vars:
     __ssh_trust_socket: "{{ (__ssh_trust_keys.stdout | from_json).socket }}"
-  when: __ssh_trust_socket != 'each' # then each connection starts its own sshd, which reads the configuration
+  when: __ssh_trust_socket != 'each' # with 'each', every connection starts a new sshd, so there is nothing to reload

@@ -6,7 +6,7 @@ standby_source_port: 9201
 # Directory with the certificate and key that identify this node, and the CA certificate.
 standby_certificate: /etc/cluster/certificates/backup
 standby_authority: /etc/cluster/certificates/ca.pem
-# Percentage of the node's memory for each InnoDB buffer pool. Containers get 64 MB, as they cannot see their limit.
+# Percentage of the node's memory for each InnoDB buffer pool. Containers get 64 MB, because they cannot see their memory limit.
 standby_memory_percent: 20
-# {name, nodes: [{name, address}], port, domain, delay in seconds, secret, settings, my_cnf, time_zone}
+# The databases of which this node keeps a delayed copy. meta/argument_specs.yml describes their fields.
 standby_databases: []

@@ -31,7 +31,7 @@ argument_specs:
             type: list
             elements: dict
             required: true
-            description: Nodes that hold its data.
+            description: Nodes of the database.
             options:
               name:
                 type: str
@@ -44,7 +44,7 @@ argument_specs:
           port:
             type: int
             required: true
-            description: Port of the servers.
+            description: Port of the database's servers.
           domain:
             type: int
             required: true

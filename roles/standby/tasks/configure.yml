@@ -3,7 +3,7 @@
   ansible.builtin.command: awk '/^MemTotal/ {print int($2 / 1024)}' /proc/meminfo
   register: __standby_memory
   check_mode: false
-  changed_when: false # it only reads
+  changed_when: false # the command only reads
 
 - name: Create a directory for each copy
   ansible.builtin.file:

@@ -36,4 +36,4 @@
   ansible.builtin.command:
     argv: [python3, -IB, "{{ __standby_program }}", end_others]
   register: __standby_stopped_copies
-  changed_when: "'[]' not in __standby_stopped_copies.stdout" # it prints the stopped units
+  changed_when: "'[]' not in __standby_stopped_copies.stdout" # the program prints the units that it stopped

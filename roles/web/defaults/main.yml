@@ -2,7 +2,7 @@
 # Web server software: nginx or apache.
 web_engine: nginx
 
-# Sites: {name, port, health_path, site: directory on the control machine or '', upstream: URL or ''}.
+# The sites, each on its own port. meta/argument_specs.yml describes their fields.
 web_sites:
   - name: web
     port: 80

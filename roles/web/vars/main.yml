@@ -7,7 +7,7 @@ __web_program: "{{ {'nginx': 'nginx', 'apache': 'apache2'}[web_engine] }}"
 __web_engine_check: "{{ {'nginx': 'nginx -t -q -c', 'apache': 'apache2 -t -f'}[web_engine] }}"
 __web_check_config: "bash -c {{ lookup('cluster.core.template', 'check.sh.j2') | quote }}"
 
-# Sites that are not applications. Those without a directory on the control machine get a default page.
+# Sites that serve files instead of forwarding to an application. Those without a `site` directory get a default page.
 __web_local_sites: "{{ web_sites | rejectattr('upstream') | list }}"
 __web_sites_with_pages: "{{ __web_local_sites | selectattr('site') | list }}"
 __web_sites_without_pages: "{{ __web_local_sites | rejectattr('site') | list }}"

@@ -5,23 +5,24 @@ argument_specs:
     options:
       zookeeper_service:
         type: str
-        description: Name of the service in the topology. When it has none with this name, ZooKeeper stops on this node.
+        description: Name of the service in the topology. When the service is removed from the topology, ZooKeeper stops on this node.
       zookeeper_node:
         type: str
         description: Name of this node, as in C(zookeeper_members).
       zookeeper_members:
         type: list
         elements: dict
-        description: Nodes that hold the data and vote, including this one. Other members are removed.
+        description: >-
+          Nodes that hold the data and vote, including this node. Members that are not listed are removed from the ensemble.
         options:
           name:
             type: str
             required: true
-            description: Name.
+            description: Name of the member's node.
           address:
             type: str
             required: true
-            description: IP address. It must be in the node's certificate.
+            description: IP address of the member. It must be in the node's certificate.
       zookeeper_certificate:
         type: path
         description: Directory with the node's certificate and key, combined.pem, cert.pem and key.pem.
@@ -33,7 +34,7 @@ argument_specs:
         description: Memory of the server, in MiB. All data must fit into half of it.
       zookeeper_metrics_seconds:
         type: int
-        description: Interval between metrics in seconds. 0 for none.
+        description: Seconds between two updates of the metrics for node_exporter. 0 turns the metrics off.
       zookeeper_root_secret:
         type: str
         description: Name of the secret with the password of the account C(root), which has all rights.
@@ -45,13 +46,15 @@ argument_specs:
           name:
             type: str
             required: true
-            description: Name.
+            description: Name of the account.
           secret:
             type: str
             required: true
-            description: Name of the secret with its password.
+            description: Name of the secret with the account's password.
           prefixes:
             type: list
             elements: str
             required: true
-            description: Keys that belong to it. It sets the rights on the keys that it creates below them.
+            description: >-
+              Keys on which the account gets all rights. The application itself sets the rights on keys that it creates below
+              them.

@@ -5,5 +5,5 @@
 - name: Configure
   ansible.builtin.import_tasks: configure.yml
 
-- name: Start the member, and change its ensemble
+- name: Start the member, and update the members of its ensemble
   ansible.builtin.import_tasks: service.yml

@@ -1,5 +1,5 @@
 ---
-- name: Let the node vote in its ensemble, and create the keys of the accounts
+- name: Make the node a voting member of its ensemble, and create the keys of the accounts
   cluster.core.coordination:
     engine: zookeeper
     name: "{{ zookeeper_service }}"
@@ -18,13 +18,13 @@
     timeout: 120
     carries: python3 -IB {{ __zookeeper_program }} leads
 
-- name: Stop ZooKeeper on this node when the others remove it
+- name: Start the unit that stops ZooKeeper when this member is removed from the ensemble
   cluster.core.service_config:
     service: "{{ __zookeeper_watch }}.path"
     restart_config: ["{{ __zookeeper_units }}/{{ __zookeeper_watch }}.path"]
     reload: false
 
-- name: Let the node keep the service until the topology has none with this name
+- name: Start the unit that retires the member when its service is removed from the topology
   cluster.core.service_config:
     service: "{{ __zookeeper_unit }}@{{ zookeeper_service }}"
     reload: false

@@ -4,4 +4,4 @@
     schemas: "{{ replication_schemas }}"
     accounts: "{{ __replication_logins }}"
     watcher: "{{ replication_watcher }}"
-  no_log: true # passwords
+  no_log: true # the arguments contain passwords

@@ -5,7 +5,7 @@
 - name: Configure
   ansible.builtin.import_tasks: configure.yml
 
-- name: Fill the sites
+- name: Copy the pages of the sites
   ansible.builtin.import_tasks: ../pages.yml
 
 - name: Run the service
