@@ -2,9 +2,16 @@
 
 Usage: python3 - REQUEST
 
-REQUEST is a JSON object: `operators` (each with name, role, keys, principal), and `make` (false to change
-nothing). Prints a JSON object: `done` with the changes, `problems` that prevent them, and `files` that permit
-logins. The members of one group are the accounts of this program, so that it finds former operators.
+REQUEST is a JSON object with the keys:
+    operators: A list of objects, each with `name`, `role`, `keys` and `principal`.
+    make: Whether to make the changes. If false, they are only reported.
+
+The program prints a JSON object with the keys:
+    done: The changes.
+    problems: The conflicts that prevent all changes.
+    files: The files that sshd needs to permit the logins. The caller writes them.
+
+Every account that this program creates joins the group GROUP. That is how it finds former operators.
 """
 
 import glob
@@ -19,7 +26,7 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 from typing import Any
 
 GROUP = "cluster-operators"
-# The account's comment, in case the program was killed before the account joined the group.
+# Comment field of the accounts. It identifies an account if the program was killed before adding it to GROUP.
 MARK = "cluster operator"
 KEYS, PRINCIPALS = "/etc/ssh/cluster_operators", "/etc/ssh/auth_principals"
 LOCKED = "1"  # expiry date in shadow(5), in days since 1970
@@ -53,7 +60,7 @@ def run(*words: str) -> None:
 
 
 def members() -> set[str]:
-    """Return the members of the group; none if it does not exist."""
+    """Return the members of GROUP, or an empty set if the group does not exist."""
     try:
         return set(grp.getgrnam(GROUP).gr_mem)
     except KeyError:
@@ -83,7 +90,7 @@ def is_locked(name: str) -> bool:
 
 
 def conflicts(wanted: Sequence[str], existing: Accounts) -> Iterator[str]:
-    """Yield a message for each existing account that this program has not created."""
+    """Yield a message for each operator whose name is taken by an account that this program did not create."""
     for name in wanted:
         if name in existing:
             continue
@@ -128,7 +135,7 @@ def end_processes(uid: int) -> None:
 
 
 def files(operators: Sequence[Mapping[str, Any]], existing: Collection[str]) -> Iterator[dict[str, str]]:
-    """Yield the files of each operator for sshd, and those of former operators as absent."""
+    """Yield the sshd files of each operator. The files of former operators are yielded with the state `absent`."""
     names = {operator["name"] for operator in operators}
     former = ({os.path.basename(path) for path in glob.glob(f"{KEYS}/*")} | set(existing)) - names
     for operator in operators:

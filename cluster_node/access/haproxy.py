@@ -1,4 +1,4 @@
-"""The servers behind haproxy."""
+"""Query haproxy about its backend servers."""
 
 import csv
 import io
@@ -8,7 +8,7 @@ from cluster_node.base.errors import RefusedError
 
 
 def servers() -> list[dict[str, str]]:
-    """Return haproxy's statistics of all servers, by column (its management guide, section 9.1)."""
+    """Return one row of statistics per backend server (columns: haproxy's management guide, section 9.1)."""
     rows = csv.DictReader(io.StringIO(ask("show stat").lstrip("# ")))
     return [row for row in rows if row["svname"] not in ("FRONTEND", "BACKEND")]
 

@@ -5,7 +5,7 @@
   cluster-observe logs SERVICE [LINES]       show its last log lines, 100 by default, at most 10000
   cluster-observe backends                   list the servers behind haproxy with their state
 
-It changes nothing. /etc/cluster/services.json has the names of the services.
+This program changes nothing. /etc/cluster/services.json lists the names of the services.
 """
 
 import os

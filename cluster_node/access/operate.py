@@ -38,7 +38,7 @@ def change(action: str, services: Services, name: str) -> int:
 
 
 def set_state(state: str, services: Services, server: str) -> int:
-    """Set the state of a server in haproxy. server: BACKEND/SERVER."""
+    """Set the state of a backend server in haproxy. `server` has the format "BACKEND/SERVER"."""
     permitted("haproxy", services)
     servers = {f"{row['pxname']}/{row['svname']}" for row in haproxy.servers()}
     if server not in servers:
@@ -49,7 +49,7 @@ def set_state(state: str, services: Services, server: str) -> int:
 
 
 def log(words: Sequence[str], code: int) -> None:
-    """Write a record to the system's log, with the facility of logins."""
+    """Log the operator's command and its exit code to syslog, with the facility `authpriv`."""
     operator = os.environ.get("SUDO_USER", "root")
     command = "".join(letter if letter.isprintable() else "?" for letter in " ".join(words))[:200]
     syslog.openlog("cluster-operate", syslog.LOG_PID, syslog.LOG_AUTHPRIV)

@@ -1,4 +1,4 @@
-"""The services that operators may view and change, and the commands for it."""
+"""List the services that operators may view and change, and run the operators' commands."""
 
 import inspect
 import subprocess
@@ -12,7 +12,7 @@ SETTINGS_FILE = "/etc/cluster/services.json"
 CLEAN = {"PATH": "/usr/sbin:/usr/bin:/sbin:/bin", "LC_ALL": "C.UTF-8", "SYSTEMD_PAGER": "", "TERM": "dumb"}
 USAGE = 2  # exit code
 
-Services = Mapping[str, Sequence[str]]  # unit name to the command that checks its configuration
+Services = Mapping[str, Sequence[str]]  # maps a unit name to the command that checks its configuration
 Verb = Callable[..., int]  # takes the services and words of the command line, returns an exit code
 
 
@@ -22,9 +22,9 @@ def services_on_node() -> Services:
 
 
 def permitted(name: str, services: Services) -> str:
-    """Return the name. Raise RefusedError if it is no service of the cluster on this node."""
+    """Return the name if it is a service of the cluster on this node. Otherwise raise RefusedError."""
     if name not in services:
-        raise RefusedError(f"{name!r} is no service of the cluster here; there are {', '.join(sorted(services))}")
+        raise RefusedError(f"{name!r} is not a cluster service here; there are {', '.join(sorted(services))}")
     return name
 
 

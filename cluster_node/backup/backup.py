@@ -14,26 +14,39 @@ from cluster_node.base.errors import RefusedError
 
 COMPLETE, DESCRIPTION, PROVEN = "whole", "meta:", "proven"  # tags
 FULL, INCREMENTAL, BINLOGS, RESTORED = "full", "incremental", "binlogs", "restored"
-CLUSTER, FILES = "cluster", "files"  # not of a database: the cluster's own files, and files of nodes
+# The kinds of backups that hold no database: control machine files, and node files.
+CLUSTER, FILES = "cluster", "files"
 COPIES = (FULL, INCREMENTAL)
 Snapshot = tuple[str, Sequence[str]]  # id and tags
 
 
 class BrokenError(RefusedError):
-    """A backup that cannot be restored."""
+    """A backup cannot be restored."""
 
 
 @dataclass(frozen=True)
 class Backup:
     """One backup.
 
-    at: when it began, in seconds since 1970. base: the copy on which an incremental one builds. lineage:
-    identifies the data files to which its LSNs belong. start, position: GTID positions at both ends of binary
-    logs. A copy has `position`; if that is not exact, its data is between `start` and `position`. digest:
-    SHA-256 of all bytes. topology: hash of the database's description. history: the mark with which its history
-    begins, empty for the first one (see histories.py). until: of a mark, the time of the last fetch before it.
-    replaced: of a mark, whether a new database without the earlier data began this history.
-    plain: SHA-256 before encryption. files: name of the file set. proven: a restore test succeeded.
+    Attributes:
+        kind: `full` or `incremental` (a copy of the data files), `binlogs`, `restored` (the mark that begins a new
+            history, see histories.py), `cluster` or `files`.
+        at: When the backup began, in seconds since 1970.
+        base: For an incremental copy, the id of the copy on which it builds.
+        lineage: Identifies the data files to which the log sequence numbers `from_lsn` and `to_lsn` belong.
+        start: For binary logs, the GTID position at which they begin. For a copy whose exact position is unknown,
+            the earliest position that its data can have.
+        position: For binary logs, the GTID position at which they end. For a copy, the position of its data, or
+            the latest possible one if `start` is set. For a mark, the reason for the new history.
+        topology: A hash of the database's description in the topology.
+        digest: The SHA-256 of all bytes of the backup.
+        history: The id of the mark that begins this backup's history. Empty for the first history.
+        until: For a mark, the time of the last download of binary logs before the mark.
+        replaced: For a mark, whether the history began with a new database that lacks the earlier data.
+        plain: For the kind `cluster`, the SHA-256 of the files before encryption.
+        files: For the kind `files`, the name of the file set.
+        proven: Whether a restore test of this backup succeeded.
+        snapshot: The id of the restic snapshot that holds this backup.
     """
 
     id: str
@@ -77,13 +90,13 @@ def tags(backup: Backup) -> list[str]:
 
 
 def unfinished_tags(backup: Backup, run: str) -> list[str]:
-    """Return the tags of a backup that is being made. run: a random id."""
+    """Return the tags of a backup that is still being written. `run` is a random id of this attempt."""
     named = [f"files:{backup.files}"] if backup.kind == FILES else []
     return ["part", f"database:{backup.database}", f"kind:{backup.kind}", f"run:{run}", *named]
 
 
 def parse(snapshots: Iterable[Mapping[str, Any]]) -> tuple[list[Backup], list[Snapshot]]:
-    """Return all backups from old to new, and other snapshots. snapshots: rows of `restic snapshots --json`."""
+    """Split the rows of `restic snapshots --json` into backups (oldest first) and all other snapshots."""
     backups, others = [], []
     for row in snapshots:
         tags = row.get("tags") or []
@@ -98,6 +111,6 @@ def parse(snapshots: Iterable[Mapping[str, Any]]) -> tuple[list[Backup], list[Sn
 
 
 def unfinished(others: Iterable[Snapshot], database: str, kinds: Iterable[str]) -> list[str]:
-    """Return the ids of snapshots that interrupted runs left, of these kinds."""
+    """Return the ids of the incomplete snapshots of the given kinds that interrupted runs left behind."""
     wanted = {f"kind:{kind}" for kind in kinds}
     return [snapshot for snapshot, tags in others if f"database:{database}" in tags and wanted & {*tags}]

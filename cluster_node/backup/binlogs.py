@@ -1,4 +1,4 @@
-"""Fetch binary logs. Any node with the same history can provide them, so that a lost node leaves no gap."""
+"""Download binary logs. Any node with the same history can provide them, so a lost node leaves no gap."""
 
 import io
 import json
@@ -21,18 +21,19 @@ from cluster_node.base.errors import RefusedError
 from cluster_node.mysql import positions
 from cluster_node.mysql.source_selection import continuing, states, usable
 
-MAX_ABOUT_BYTES = 1 << 16  # bytes of about.json
-PURGED = 410  # status of HTTP
+MAX_ABOUT_BYTES = 1 << 16  # size limit of about.json, the first file in the stream
+PURGED = 410  # the HTTP status with which a node reports that it has purged the requested logs
 
 
 class GapError(RefusedError):
-    """The next changes are lost. Only a new full copy can continue."""
+    """No node still has the changes after the last download. Backups can only continue with a new full copy."""
 
 
 def fetch(settings: Settings, database: Database, repository: Repository) -> Backup | None:
-    """Fetch the binary logs since the last fetch. Return None without changes, or without a copy.
+    """Download and store the binary logs that were written since the last download.
 
-    Raises GapError if the next changes are lost, and RefusedError if they are not available now.
+    Return None if there are no new changes, or if the database has no copy yet. Raise GapError if the next changes
+    are lost, and RefusedError if they are only unavailable at the moment.
     """
     name = database["name"]
     with held(f"binlogs-{name}", wait=False):
@@ -68,7 +69,7 @@ def fetch_after(
 def fetch_from(
     source: CopySource, database: Database, repository: Repository, after: str, history: str
 ) -> Backup | None:
-    """Fetch the binary logs after a position from this node."""
+    """Download the binary logs after a position from `source`. Return None if there are no new changes."""
     name, run, began = database["name"], secrets.token_hex(8), time.time()
     chunks = source.stream("/binlogs", after=after)
     if chunks is None:
@@ -93,7 +94,7 @@ def fetch_from(
 
 
 def read_about(chunks: Iterator[memoryview]) -> tuple[Any, Iterable[memoryview]]:
-    """Return the document at the beginning of a stream of binary logs, and the complete stream."""
+    """Return the content of about.json, which begins a stream of binary logs, and the complete stream."""
     first = next(chunks, memoryview(b""))
     with tarfile.open(fileobj=io.BytesIO(first[:MAX_ABOUT_BYTES]), mode="r:", errorlevel=2) as tar:
         info = tar.next()

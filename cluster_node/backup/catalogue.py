@@ -1,4 +1,4 @@
-"""Which backups a restore needs."""
+"""Select the backups that a restore needs."""
 
 from collections.abc import Sequence
 from datetime import datetime
@@ -11,7 +11,7 @@ Backups = Sequence[Backup]
 
 
 def copy_chain(backups: Backups, copy: Backup) -> list[Backup]:
-    """Return a full copy and the incremental ones up to this one. Raises BrokenError if one is missing."""
+    """Return the full copy and the incremental copies up to `copy`. Raise BrokenError if one is missing."""
     by_id, chain = {each.id: each for each in backups}, [copy]
     while chain[0].kind == INCREMENTAL:
         first = chain[0]
@@ -35,8 +35,8 @@ def latest_copy(backups: Backups, database: str) -> Backup | None:
 def copy_before(backups: Backups, database: str, *, moment: float | None = None, position: str = "") -> Backup:
     """Return the last copy before a moment (in seconds since 1970), or before a position.
 
-    A moment belongs to the history of that time. A position is searched in the latest history first. Raises
-    BrokenError if there is no copy.
+    For a moment, only the history that was current at that moment is searched. For a position, the latest history
+    is searched first. Raises BrokenError if there is no such copy.
     """
     histories = [history_at(backups, database, moment)]
     if position:
@@ -62,9 +62,10 @@ def copy_before(backups: Backups, database: str, *, moment: float | None = None,
 
 
 def furthest(copies: Backups) -> Backup:
-    """Return the last copy that has the data of the earlier ones.
+    """Return the last copy whose position includes the positions of all earlier copies.
 
-    After the loss of all nodes, earlier versions added copies of the new, empty database to the same history.
+    That is not always the newest copy: after the loss of all nodes, earlier versions of this program added copies
+    of the new, empty database to the same history.
     """
     best = copies[0]
     for each in copies[1:]:
@@ -86,10 +87,16 @@ def binlogs_after(
     history: str | None = None,
     moment: float | None = None,
 ) -> list[Backup]:
-    """Return the binary logs from a position to a goal, or to the last one without a goal.
+    """Return the backups of binary logs that cover the range from `start` to `goal`.
 
-    history: the current one if it is None. moment: in seconds since 1970; the first logs that were fetched after
-    it are the last ones. Raises BrokenError if some are missing.
+    Args:
+        start: The GTID position after which the logs are needed.
+        goal: The GTID position to reach. If empty, all later logs are returned.
+        history: The history to search. None means the current history.
+        moment: A time in seconds since 1970. The result ends with the first logs that were downloaded after it.
+
+    Raises:
+        BrokenError: Some of the logs are missing.
     """
     logs: list[Backup] = []
     reached = start
@@ -100,7 +107,7 @@ def binlogs_after(
         if moment is not None and logs and logs[-1].at > moment:
             break
         if positions.reaches(reached, each.position):
-            continue  # the copy or earlier logs have all of it
+            continue  # the copy or the earlier logs already contain these transactions
         if not positions.reaches(reached, each.start):
             raise BrokenError(
                 f"binlogs are missing: {each.id} begins after {each.start}, "
@@ -114,9 +121,10 @@ def binlogs_after(
 
 
 def fetched_position(backups: Backups, database: str) -> str:
-    """Return the position up to which binary logs of the current history were fetched; empty without a copy.
+    """Return the position up to which binary logs of the current history were downloaded.
 
-    A later copy does not change it: the logs before that copy are needed for earlier moments.
+    The result is empty if the history has no copy. A later copy does not advance the position, because the logs
+    before that copy are still needed to restore earlier moments.
     """
     if latest_copy(backups, database) is None:
         return ""

@@ -22,6 +22,6 @@ def delete_expired(settings: Settings, database: Database, repository: Repositor
 
 
 def last_proven_copy(database: str) -> set[str]:
-    """Return the full copy of the last successful restore test. It stays until the next one succeeds."""
+    """Return the id of the full copy that last passed a restore test. It is kept until another test passes."""
     good = results.read()["databases"].get(database, {}).get("proof", {}).get("good") or {}
     return set(good.get("chain", [])[:1])

@@ -1,7 +1,7 @@
-"""Keep the files that a new control machine needs. They are encrypted before they come here.
+"""Store the files that a new control machine needs to manage the cluster. They arrive here already encrypted.
 
-The key is on the control machine and on the recovery sheet. An attacker on this node gets the backups of
-databases, but not the certificate authorities and passwords of the cluster.
+The encryption key is only on the control machine and on the recovery sheet. An attacker on this backup node gets
+the backups of databases, but not the certificate authorities and passwords of the cluster.
 """
 
 import json
@@ -19,13 +19,14 @@ from cluster_node.backup.settings import Settings, held
 from cluster_node.base.errors import RefusedError
 
 ENCRYPTED = "$ANSIBLE_VAULT;"
-KEPT = 30  # versions; a new one is stored only if the files changed
+KEPT = 30  # number of versions to keep; a new version is stored only if the files changed
 
 
 def store(settings: Settings, repository: Repository) -> dict[str, Any]:
-    """Store the files on standard input, unless the last version has the same digest. Return {id, new}.
+    """Store the files from standard input, unless the last stored version has the same digest.
 
-    Standard input: {digest, sealed}.
+    Standard input is a JSON object with `sealed` (the encrypted files) and `digest` (their SHA-256 before
+    encryption). The result has the `id` of the version, and `new`, which says whether it was stored just now.
     """
     files = json.loads(sys.stdin.read())
     if not files["sealed"].startswith(ENCRYPTED):
@@ -57,17 +58,17 @@ def store_version(settings: Settings, repository: Repository, files: dict[str, s
 
 
 def note(last: Backup) -> None:
-    """Note the last version for `cluster status` and Prometheus."""
+    """Record the last version for `cluster status` and Prometheus."""
     results.update(CLUSTER, "own", good=results.summary(last), bad=None)
 
 
 def read(repository: Repository, chosen: str = "") -> dict[str, Any]:
-    """Return a version, or the last one: {id, digest, sealed}."""
+    """Return the version with the id `chosen`, or else the last version, as {id, digest, sealed}."""
     backups, _ = repository.snapshots()
     versions = [each for each in select(backups, "", CLUSTER) if chosen in ("", each.id)]
     if not versions:
         raise RefusedError(
-            f"there is no {chosen} here" if chosen else "the cluster's own files were never stored here"
+            f"there is no {chosen} here" if chosen else "the control machine's files were never stored here"
         )
     with repository.opened(versions[-1]) as stream:
         sealed = b"".join(iter(stream.read, b""))

@@ -38,12 +38,16 @@ def copy_full(settings: Settings, database: Database, repository: Repository) ->
 
 
 def copy_incremental(settings: Settings, database: Database, repository: Repository) -> Result:
-    """Make an incremental copy, or a full one without a base."""
+    """Make an incremental copy, or a full copy if there is none to build on."""
     return summary(copy_continuing(settings, database, repository, INCREMENTAL))
 
 
 def copy_continuing(settings: Settings, database: Database, repository: Repository, kind: str) -> Backup:
-    """Make a copy. For a database that was replaced by a new one, begin a new history first, and report that."""
+    """Make a copy of the given kind.
+
+    If the database was replaced by a new one, begin a new history, make a full copy, and then raise RefusedError
+    so that the replacement is reported.
+    """
     try:
         return copy(settings, database, repository, kind)
     except ReplacedError as error:
@@ -54,13 +58,13 @@ def copy_continuing(settings: Settings, database: Database, repository: Reposito
 
 
 def replacement_choices(repository: Repository, database: Database) -> str:
-    """Return how to restore the data before and after the database was replaced."""
+    """Return instructions for restoring the data from before, or from after, the replacement of the database."""
     backups, _ = repository.snapshots()
     return choices(backups, select(backups, database["name"], RESTORED)[-1])
 
 
 def fetch_binlogs(settings: Settings, database: Database, repository: Repository) -> Result:
-    """Fetch binary logs. Make a full copy first if there is none, or after lost changes."""
+    """Download binary logs. Make a full copy instead if there is no copy yet, or if changes were lost."""
     backups, _ = repository.snapshots()
     if latest_copy(backups, database["name"]) is None:
         return summary(copy(settings, database, repository, FULL))
@@ -129,7 +133,7 @@ COMMANDS: dict[str, Command] = {
     "files": snapshot_proof.fetch_and_prove, "files-verify": file_sets.verify, "files-prove": snapshot_proof.prove,
 }  # fmt: skip
 FETCHING = ("full", "incremental", "binlogs", "prove", "files")
-# The result that a failure of a command changes.
+# For each command, the entry in the stored results (see results.py) under which its failure is recorded.
 KINDS = {
     "full": "copies", "incremental": "copies", "binlogs": "binlogs", "prove": "proof", "files": "files",
     "files-prove": "proof",

@@ -18,14 +18,16 @@ from cluster_node.base.errors import RefusedError
 from cluster_node.mysql import positions
 from cluster_node.mysql.source_selection import State, states, unusable_nodes, usable
 
-MAX_CHAIN = 60  # incremental copies, which a restore applies one by one
+MAX_CHAIN = 60  # limit of incremental copies in a row, because a restore applies them one by one
 
 
 def copy(settings: Settings, database: Database, repository: Repository, kind: str) -> Backup:
-    """Make a full or an incremental copy; a full one if there is no base for an incremental one.
+    """Make a full or an incremental copy. The copy is a full one if there is no earlier copy to build on.
 
-    Raises ReplacedError if the database does not continue the current history, RefusedError, or BusyError if
-    another copy is being made.
+    Raises:
+        ReplacedError: The database does not continue the current history.
+        BusyError: Another copy is being made.
+        RefusedError: The copy failed.
     """
     name = database["name"]
     with held(f"copy-{name}", wait=False):
@@ -42,10 +44,10 @@ def copy(settings: Settings, database: Database, repository: Repository, kind: s
 def select_source(
     nodes: Mapping[CopySource, State], backups: Backups, database: Database, kind: str
 ) -> tuple[CopySource | None, Backup | None]:
-    """Return the node that provides the copy, and the base of an incremental copy.
+    """Return the node that provides the copy, and the copy to build on (None for a full copy).
 
-    An incremental copy needs the data files from which its base was made. A primary provides it only without
-    replicas.
+    An incremental copy must come from the same data files as its base. The primary provides one only if no replica
+    is usable.
     """
     sources = usable(nodes)
     base = latest_copy(backups, database["name"])
@@ -58,7 +60,7 @@ def select_source(
 
 
 def can_be_base(backups: Backups, copy: Backup) -> bool:
-    """Return whether an incremental copy can build on this one."""
+    """Return whether an incremental copy can build on `copy`."""
     try:
         return len(copy_chain(backups, copy)) <= MAX_CHAIN
     except BrokenError:
@@ -73,7 +75,7 @@ def copy_from(
     base: Backup | None,
     history: str,
 ) -> Backup:
-    """Make a copy from this node."""
+    """Make a copy from the node `source`, and store it in the repository."""
     name, kind, run, began = database["name"], INCREMENTAL if base else FULL, secrets.token_hex(8), time.time()
     backup = Backup(
         id=f"{name}-{time_in_id(began)}-{kind}", database=name, kind=kind, at=round(began, 3), node=source.name,

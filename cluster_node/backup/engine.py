@@ -1,4 +1,4 @@
-"""What backups need of an engine. MariaDB and MySQL implement it."""
+"""The interface that backups need from a database engine. mariadb.py and mysql.py implement it."""
 
 from abc import ABC, abstractmethod
 from collections.abc import Callable, Iterable, Iterator, Sequence
@@ -16,11 +16,11 @@ Query = Callable[[str], list[list[str]]]  # executes statements and returns the 
 class Engine(ABC):
     """Commands of one engine."""
 
-    incremental: ClassVar[bool]  # whether copies can have only changes
+    incremental: ClassVar[bool]  # whether the engine supports incremental copies
     server: ClassVar[str]
-    log_printer: ClassVar[tuple[str, ...]]  # prints binary logs as text
-    session: ClassVar[str]  # settings for reading all tables
-    not_restored: ClassVar[tuple[str, ...]]  # beginnings of names in a copy that do not belong to a server
+    log_printer: ClassVar[tuple[str, ...]]  # the command that prints binary logs as text
+    session: ClassVar[str]  # SQL that prepares a session for reading all tables
+    not_restored: ClassVar[tuple[str, ...]]  # prefixes of the file names in a copy that a restore leaves out
 
     @abstractmethod
     def unpack_command(self, folder: str) -> list[str]:
@@ -30,7 +30,7 @@ class Engine(ABC):
     def prepare(self, copies: Sequence[Backup], folder: str) -> str:
         """Make unpacked copies consistent, and return the data directory.
 
-        copies: a full copy and the incremental ones after it; they are in folder/0, folder/1, ...
+        `copies` is a full copy followed by its incremental copies. They are unpacked in folder/0, folder/1, ...
         """
 
     @abstractmethod
@@ -43,25 +43,30 @@ class Engine(ABC):
 
     @abstractmethod
     def position(self, query: Query, expected: str) -> str:
-        """Return the position of a server on a copy. expected: the position of the copy."""
+        """Return the GTID position of a server started on a copy. `expected` is the copy's recorded position."""
 
     @abstractmethod
     def replay_command(
         self, position: str, start: str, domain: int, goal: str, stop: str, *, last: bool
     ) -> list[str]:
-        """Return the command that reads binary logs as statements. The names of the logs are appended.
+        """Return the command that prints binary logs as statements. The caller appends the names of the logs.
 
-        position: of the server; start: the position at which the logs begin; goal: the last position,
-        or ""; stop: the last second in UTC, or ""; last: whether there are no later logs.
+        Args:
+            position: The GTID position that the server has reached.
+            start: The GTID position at which the logs begin.
+            domain: The GTID domain of the database (only MariaDB).
+            goal: The GTID position at which to stop, or "" for no limit.
+            stop: The time in UTC at which to stop, or "" for no limit.
+            last: Whether these are the last logs to be replayed.
         """
 
     @abstractmethod
     def statements(self, lines: Iterable[str], domain: int, before: str) -> Iterator[Statement]:
-        """Yield the statements in printed binary logs. before: the position at their start."""
+        """Yield the statements in printed binary logs. `before` is the GTID position at which the logs begin."""
 
 
 def prepare_step(copy: Backup, *command: str) -> None:
-    """Run a command that prepares a copy. Raises RefusedError with its last messages."""
+    """Run a command that prepares a copy. If it fails, raise RefusedError with its last messages."""
     try:
         run(*command)
     except RefusedError as error:

@@ -1,4 +1,4 @@
-"""Back up files of nodes, and snapshots of services. Each node has its own copies of its files."""
+"""Back up file sets: either files of nodes, copied from each node separately, or snapshots of a service."""
 
 import secrets
 import tarfile
@@ -32,12 +32,12 @@ def fetch(settings: Settings, files: FileSet, repository: Repository) -> dict[st
 
 
 def is_snapshot(files: FileSet) -> bool:
-    """Return whether these are snapshots of a service, which have the data of all its nodes."""
+    """Return whether the file set consists of snapshots of a service. One snapshot has the data of all nodes."""
     return "program" in files
 
 
 def copy_all(settings: Settings, files: FileSet, repository: Repository) -> list[Backup]:
-    """Copy the files of every node. Raises RefusedError with all failed nodes; the copies of others are kept."""
+    """Copy the files of every node. If some nodes fail, keep the successful copies and raise RefusedError."""
     copies, errors = [], []
     for node in files["nodes"]:
         try:
@@ -80,9 +80,10 @@ def copy_from(settings: Settings, files: FileSet, repository: Repository, node: 
 
 
 def delete_expired(settings: Settings, files: FileSet, repository: Repository) -> list[str]:
-    """Delete copies that the policy does not keep, and return their ids. Files have a policy for each node.
+    """Delete the copies that the retention policy does not keep, and return their ids.
 
-    The last tested snapshot stays until the next one passes.
+    For files of nodes, the policy applies to each node separately. The snapshot that last passed a restore test is
+    kept until another one passes.
     """
     backups, _ = repository.snapshots()
     name, expired = files["name"], list[Backup]()
@@ -104,7 +105,7 @@ def copies_of(backups: Iterable[Backup], name: str, node: str = "") -> list[Back
 
 
 def find_copy(backups: Iterable[Backup], name: str, wanted: str) -> Backup:
-    """Return the copy with this id, or the last one of this node. Raises RefusedError without one."""
+    """Return the copy whose id is `wanted`, or the last copy of the node of that name, or raise RefusedError."""
     copies = [each for each in copies_of(backups, name) if wanted in (each.id, each.node)]
     if not copies:
         raise RefusedError(f"there is no copy of {name} with the id {wanted}, nor of a node with that name")
@@ -112,7 +113,7 @@ def find_copy(backups: Iterable[Backup], name: str, wanted: str) -> Backup:
 
 
 def send(repository: Repository, name: str, wanted: str, target: IO[bytes]) -> None:
-    """Write a copy as a tar to a file object."""
+    """Write a copy as a tar archive to `target`. `wanted` is the id of the copy or the name of a node."""
     backups, _ = repository.snapshots()
     with repository.opened(find_copy(backups, name, wanted)) as stream:
         while chunk := stream.read():
@@ -130,7 +131,7 @@ def last_copies(backups: Iterable[Backup], files: FileSet) -> list[Backup]:
 
 
 def verify(_settings: Settings, files: FileSet, repository: Repository) -> dict[str, Any]:
-    """Read the last copy of every node, and return the numbers of files. Raises RefusedError for damaged ones."""
+    """Read the last copy of every node, and return its number of files. Raise RefusedError if it is damaged."""
     backups, _ = repository.snapshots()
     counts = {}
     for copy in last_copies(backups, files):

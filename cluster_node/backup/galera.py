@@ -1,9 +1,10 @@
-"""Sequence numbers of Galera in binary logs and in restored files.
+"""Read and set Galera's sequence numbers in binary logs and in restored files.
 
-Every change in a group has a number (seqno). In binary logs, it is the Xid of a transaction; DDL has none.
-InnoDB stores the number of the last commit, from which a node requests the next changes of its group. A replay
-does not change it. Therefore, it is set with an XA transaction whose id has Galera's format (wsrep_xid_init in
-MariaDB's sql/wsrep_xid.cc).
+Every change in a Galera group has a sequence number (seqno). In binary logs, the seqno is the Xid of a
+transaction; DDL statements have none. InnoDB stores the seqno of the last commit, and a joining node requests the
+changes after that seqno from its group. Replaying binary logs does not update the stored seqno. This module
+therefore sets it by committing an XA transaction whose id has Galera's format (wsrep_xid_init in MariaDB's
+sql/wsrep_xid.cc).
 """
 
 import re
@@ -19,8 +20,9 @@ from cluster_node.base.errors import RefusedError
 POSITION = re.compile(r"Recovered position:\s*([0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}):(-?\d+)")
 NO_GROUP = uuid.UUID(int=0)
 GTID, XID = re.compile(r"\sGTID (\d+-\d+-\d+)"), re.compile(r"\sXid = (\d+)\s*$")
-# The server prints its position and ends, without loading Galera or contacting other nodes. It keeps prepared
-# transactions: a node of a group that should roll them back ends before it prints the position.
+# With these options, the server prints its position and exits, without loading Galera or contacting other nodes.
+# Prepared transactions are kept, because a Galera node that is asked to roll them back exits before it prints the
+# position.
 PRINT_POSITION = (
     "--wsrep-on=ON", "--wsrep-recover", "--wsrep-provider=/nowhere", "--wsrep-cluster-address=gcomm://",
     "--binlog-format=ROW", "--disable-log-error", "--tc-heuristic-recover=OFF",
@@ -39,7 +41,7 @@ FORGET_MEMBERS = "DELETE FROM mysql.wsrep_cluster_members; DELETE FROM mysql.wsr
 
 
 def last_numbered(lines: Iterable[str], domain: int) -> tuple[str, int] | None:
-    """Return the GTID and seqno of a domain's last transaction with a seqno. lines: printed binary logs."""
+    """Return the GTID and seqno of a domain's last transaction with a seqno in printed binary logs."""
     last, gtid = None, ""
     for line in lines:
         if match := GTID.search(line):
@@ -74,7 +76,7 @@ def position(data: str) -> tuple[str, int]:
 
 
 def xid(group: str, seqno: int, gtid: str) -> str:
-    """Return the id of a transaction of a group for the statement XA."""
+    """Return a transaction id in Galera's format, written as XA statements expect it."""
     domain, server, sequence = map(int, gtid.split("-"))
     packed = b"WSREPXif" + uuid.UUID(group).bytes + struct.pack("<q", seqno)
     return f"X'{(packed + struct.pack('=IIQ', domain, server, sequence)).hex()}','',1"

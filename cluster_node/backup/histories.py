@@ -1,9 +1,9 @@
 """The histories of a database in a repository.
 
-When a database returns to an earlier state, or loses transactions, its GTIDs can be assigned again to other
-transactions. A new history begins then. The repository has a mark with the time (kind `restored`). Each copy and
-each fetch of binary logs belongs to a history, and has the id of the mark with which it begins. Binary logs of
-one history cannot be applied to a copy of another one.
+When a database is restored to an earlier state, or loses transactions, its GTIDs can be assigned again to other
+transactions. A new history begins then, and the repository gets a mark: an entry of the kind `restored` that
+records the time. Each copy and each backup of binary logs belongs to one history, and stores the id of the mark
+that begins that history. Binary logs of one history cannot be applied to a copy of another history.
 """
 
 from collections.abc import Iterable
@@ -12,12 +12,12 @@ from cluster_node.backup.backup import BINLOGS, COPIES, RESTORED, Backup
 
 
 def select(backups: Iterable[Backup], database: str, *kinds: str) -> list[Backup]:
-    """Return the backups of a database of these kinds, or of all kinds."""
+    """Return a database's backups of the given kinds, or all its backups if no kind is given."""
     return [each for each in backups if each.database == database and (not kinds or each.kind in kinds)]
 
 
 def history_at(backups: Iterable[Backup], database: str, moment: float | None = None) -> str:
-    """Return the id of the history at a moment, or now: that of the last mark, or empty before the first one."""
+    """Return the id of the mark that began the history at a moment (default: now), or "" for the first history."""
     marks = [each.id for each in select(backups, database, RESTORED) if moment is None or each.at <= moment]
     return marks[-1] if marks else ""
 

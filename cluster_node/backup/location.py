@@ -9,9 +9,12 @@ from cluster_node.backup.settings import Settings
 
 
 class Location(Protocol):
-    """What the repository needs of its location.
+    """What the repository needs from its location.
 
-    options, environment: for restic. if_missing: what to check if the repository disappeared.
+    Attributes:
+        options: Command-line options for restic.
+        environment: Environment variables for restic.
+        if_missing: A hint that tells the user what to check if the repository has disappeared.
     """
 
     @property

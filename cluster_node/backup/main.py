@@ -2,28 +2,28 @@
 
   full|incremental DATABASE       copy a database
   binlogs DATABASE                fetch binary logs
-  prove DATABASE                  test the latest backup: restore it, and compare all tables
+  prove DATABASE                  run a restore test: restore the latest backup, and compare all tables
   verify DATABASE                 read and check the whole repository
-  restore DATABASE                restore a database as requests/DATABASE.json says, to a separate directory
+  restore DATABASE                restore to a separate directory, as specified in requests/DATABASE.json
   plan DATABASE < REQUEST         report what a restore would do
   serve DATABASE                  run a server on the restored files
   weigh DATABASE                  report the size of the restored files
   give DATABASE                   write the restored files as a tar
   discard DATABASE                delete the restored files
-  find DATABASE                   search statements as requests/DATABASE-find.json says
+  find DATABASE                   search binary logs for statements, as specified in requests/DATABASE-find.json
   mark DATABASE < RESTORE         begin a new history after the database was restored
   files SET                       copy files of nodes, or copy and test a snapshot of a service
   files-verify SET                read the last copy of every node
   files-prove SET                 test the last snapshot of a service
   files-give SET NODE|ID          write a copy as a tar: the last one of a node, or the one with this id
-  own < FILES                     store the encrypted files of the cluster, if they changed
-  own-give [ID]                   report a version of these files
+  own < FILES                     store the encrypted files of the control machine, if they changed
+  own-give [ID]                   print a stored version of the control machine's files
   list                            report all backups
   look                            report the states of database nodes
   init                            create the repository, or check its key
 
-COMMAND:NAME is possible, too. Results are JSON. Exit codes: 0 success, 1 failure, 2 wrong command, 75 another
-process does the same.
+The form COMMAND:NAME is also accepted. Results are printed as JSON. Exit codes: 0 success, 1 failure, 2 wrong
+command line, 75 another process is running the same command.
 """
 
 import json
@@ -83,7 +83,7 @@ def drop_privileges() -> None:
 
 
 def select(node_settings: Settings, words: list[str]) -> Callable[[], Any] | None:
-    """Return the function for a command line; None if it is wrong."""
+    """Return the function that executes a command line, or None if the command line is invalid."""
     match words:
         case ["init"]:
             return lambda: initialize(node_settings)
@@ -113,7 +113,7 @@ def initialize(node_settings: Settings) -> dict[str, bool]:
 
 
 def run(node_settings: Settings, command: str, name: str) -> dict[str, Any]:
-    """Run a command for a database or a file set, and note a failure."""
+    """Run a command for a database or a file set. Record a failure in the stored results."""
     chosen = (
         settings.file_set(node_settings, name)
         if command.startswith("files")
@@ -135,6 +135,6 @@ def run(node_settings: Settings, command: str, name: str) -> dict[str, Any]:
 
 
 def message(error: Exception) -> str:
-    """Return an error on one line. Unexpected ones are marked as such."""
+    """Return the message of an error on one line. Errors other than RefusedError are marked as unexpected."""
     text = " ".join(str(error).split())
     return text if isinstance(error, RefusedError) else f"unexpected error: {type(error).__name__}: {text}"

@@ -10,7 +10,7 @@ ANNOTATION = "#Q> "  # the original statement of changed rows
 
 
 def read(lines: Iterable[str], domain: int, before: str) -> Iterator[Statement]:
-    """Yield the transactions of one domain. before: the GTID before these lines."""
+    """Yield the transactions of one GTID domain. `before` is the GTID position at which the lines begin."""
     gtid, at, text = "", "", list[str]()
     for line in lines:
         event = EVENT.match(line)

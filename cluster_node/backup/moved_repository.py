@@ -1,6 +1,7 @@
-"""A repository from another machine, whose databases and files wait for their restore.
+"""Handle a repository that was moved here from another machine, and whose data is not restored yet.
 
-Until then, nothing is fetched for them: the current databases are empty, and do not continue the earlier backups.
+Until a database or file set is restored, it is not backed up: the current database is empty, and does not continue
+the earlier backups.
 """
 
 import os
@@ -11,11 +12,11 @@ from contextlib import suppress
 from cluster_node.backup.settings import PROGRAM_DATA, Settings
 from cluster_node.base.errors import BusyError
 
-WAITING = f"{PROGRAM_DATA}/waiting"  # has an empty file for each name
+WAITING = f"{PROGRAM_DATA}/waiting"  # has an empty file for each database or file set that awaits its restore
 
 
 def take_ownership(settings: Settings, account: str) -> None:
-    """Give the repository and the list of waiting names to an account, unless it owns them. Needs root."""
+    """Make an account the owner of the repository and of WAITING, unless it already is. Needs root."""
     owner = pwd.getpwnam(account)
     folders = [(WAITING, "")] if settings.get("s3") else [(settings["store"], "config"), (WAITING, "")]
     for folder, sample in folders:
@@ -41,7 +42,7 @@ def is_waiting(name: str) -> bool:
 
 
 def refuse_waiting(name: str) -> None:
-    """Raise BusyError if it waits for its restore."""
+    """Raise BusyError if a database or a file set waits for its restore."""
     if is_waiting(name):
         raise BusyError(f"{name} waits to be restored: finish the restore with cluster up --restore-from")
 

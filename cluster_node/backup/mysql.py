@@ -15,7 +15,7 @@ SERVER_OPTIONS = (
     "--skip-name-resolve",
 )  # fmt: skip
 INIT_FILE = "rights.sql"
-# The program runs as this account, which has only read privileges in the database.
+# The backup program logs in as this account. In the copied database, the account has only read privileges.
 PRIVILEGES = """CREATE USER IF NOT EXISTS 'mysql'@'localhost' IDENTIFIED WITH auth_socket;
 GRANT ALL ON *.* TO 'mysql'@'localhost';
 """
@@ -28,7 +28,7 @@ class MySQL(Engine):
     server = "mysqld"
     log_printer = ("mysqlbinlog", "--no-defaults", "--base64-output=DECODE-ROWS", "-vv")
     session = "SET SESSION time_zone = '+00:00', max_execution_time = 0;\n"
-    not_restored = (  # settings of the copy; UUID, certificates and keys, which each server creates itself
+    not_restored = (  # the copy's settings file, and the UUID, certificates and keys that each server creates
         "cluster-backup.cnf", "auto.cnf", "ca.pem", "ca-key.pem", "server-cert.pem", "server-key.pem",
         "client-cert.pem", "client-key.pem", "private_key.pem", "public_key.pem",
     )  # fmt: skip
@@ -56,7 +56,7 @@ class MySQL(Engine):
         return ["mysql", "--no-defaults", f"--socket={socket}", "--binary-mode", "-BN", "--raw"]
 
     def position(self, query: Query, _expected: str) -> str:
-        """See the base class. Only the server knows the position of a copy. It prints a line for each UUID."""
+        """See the base class. A copy's position is known only to the server, which prints a line per UUID."""
         return "".join("".join(row) for row in query("SELECT @@GLOBAL.gtid_executed"))
 
     def replay_command(

@@ -1,7 +1,7 @@
 """Statements in the output of mysqlbinlog.
 
-The original statement of changed rows follows the event `Rows_query`, with "# " before each line. The log has it
-if the server wrote it (binlog_rows_query_log_events in MySQL's manual).
+The original statement of changed rows follows the event `Rows_query`, with "# " before each line. The log contains
+that event only if binlog_rows_query_log_events was on (see MySQL's manual).
 """
 
 import re
@@ -17,7 +17,14 @@ COMMENT, OFFSET = "# ", re.compile(r"^# at \d+$")
 
 @dataclass
 class Transaction:
-    """A transaction that is being read. event: the last one; changes_rows: whether it has changed rows."""
+    """A transaction that is being read.
+
+    Attributes:
+        source: The UUID in the transaction's GTID.
+        number: The sequence number in the transaction's GTID.
+        event: The header of the event that was read last.
+        changes_rows: Whether the transaction changes rows.
+    """
 
     at: str = ""
     source: str = ""
@@ -45,7 +52,7 @@ def read(lines: Iterable[str], before: str) -> Iterator[Statement]:
 
 
 def finished(transaction: Transaction, seen: dict[str, Intervals]) -> Iterator[Statement]:
-    """Yield a finished transaction, unless it was seen before, and add it to those that were."""
+    """Yield a finished transaction and add its GTID to `seen`, unless `seen` already contains it."""
     source, number = transaction.source, transaction.number
     intervals = seen.get(source, ())
     if not source or any(first <= number <= last for first, last in intervals):
@@ -56,7 +63,7 @@ def finished(transaction: Transaction, seen: dict[str, Intervals]) -> Iterator[S
 
 
 def text_of(line: str, event: str) -> str:
-    """Return the part of a line that belongs to a statement. event: the one that the line describes."""
+    """Return the part of a line that belongs to a statement. `event` is the event that contains the line."""
     if event.startswith("Rows_query"):
         return line.removeprefix(COMMENT).rstrip() if line.startswith(COMMENT) and not OFFSET.match(line) else ""
     return statement_text(line)

@@ -14,7 +14,10 @@ from cluster_node.backup.settings import Database, Settings, held
 
 
 def mark_restored(_settings: Settings, database: Database, repository: Repository) -> dict[str, Any]:
-    """Begin a new history after a restore, while no server of the database runs. Standard input: {to, node}."""
+    """Begin a new history after a restore, while all servers of the database are stopped.
+
+    Standard input is a JSON object with `to` (the point that was restored) and `node`.
+    """
     restore = json.loads(sys.stdin.read())
     return begin(database, repository, f"put back to {restore['to']}", restore["node"])
 
@@ -22,7 +25,7 @@ def mark_restored(_settings: Settings, database: Database, repository: Repositor
 def begin(
     database: Database, repository: Repository, reason: str, node: str = "", *, replaced: bool = False
 ) -> dict[str, Any]:
-    """Begin a new history, after running copies and fetches ended. Return the id of its mark."""
+    """Wait for running backups of the database to end, then begin a new history. Return the id of its mark."""
     name = database["name"]
     with held(f"copy-{name}"), held(f"binlogs-{name}"):
         backups, _ = repository.snapshots()

@@ -1,4 +1,4 @@
-"""Test a backup: restore it to a position, and compare every table with a node of the database."""
+"""Run a restore test ("proof"): restore a backup, and compare every table with a node of the database."""
 
 import time
 from collections.abc import Mapping
@@ -18,11 +18,11 @@ from cluster_node.base.errors import BusyError, RefusedError
 from cluster_node.mysql import positions
 from cluster_node.mysql.source_selection import states, usable
 
-FETCH_SECONDS = 300  # until the binary logs reach the position
+FETCH_SECONDS = 300  # how long to wait for the downloaded binary logs to reach the compared position
 
 
 def prove(settings: Settings, database: Database, repository: Repository) -> dict[str, Any]:
-    """Test the latest copy, and return the result, which is also stored. Raises RefusedError with the reason."""
+    """Run a restore test of the latest copy. Store and return the result, or raise RefusedError on failure."""
     name, engine = database["name"], engine_of(database)
     with held(f"prove-{name}", wait=False), temporary_folder(f"{name}-proof") as folder:
         stopwatch = Stopwatch()
@@ -89,7 +89,10 @@ def fetch_until(settings: Settings, database: Database, repository: Repository, 
 
 
 def compare(server: TemporaryServer, tables: Mapping[str, Mapping[str, Any]]) -> int:
-    """Return the number of rows. Raises RefusedError with the names of tables that differ."""
+    """Compare the restored tables with their expected digests, and return the total number of rows.
+
+    Raises RefusedError with the names of the tables that differ.
+    """
     different, rows = [], 0
     for name, expected in tables.items():
         try:
@@ -106,5 +109,5 @@ def compare(server: TemporaryServer, tables: Mapping[str, Mapping[str, Any]]) ->
 
 
 def number(text: str) -> int:
-    """Return a number that the server printed; 0 for an empty table."""
+    """Parse a number that the server printed. NULL, the result for an empty table, becomes 0."""
     return 0 if text == "NULL" else int(text)

@@ -1,6 +1,6 @@
-"""Notice a new, empty database in place of the one in the repository, as after the loss of all its nodes.
+"""Detect that a new, empty database has replaced the backed-up one, for example after the loss of all nodes.
 
-Its copies must not continue the earlier history: the binary logs there belong to other data.
+Copies of the new database must not continue the earlier history, whose binary logs belong to other data.
 """
 
 import time
@@ -15,7 +15,7 @@ from cluster_node.base.errors import RefusedError
 from cluster_node.mysql import positions
 from cluster_node.mysql.source_selection import State, usable
 
-MAX_LAG = 600  # seconds; nodes with recent data are certainly less behind
+MAX_LAG = 600  # seconds; a node that counts as up to date certainly lags less than this
 
 
 class ReplacedError(RefusedError):
@@ -23,23 +23,23 @@ class ReplacedError(RefusedError):
 
 
 def refuse_replaced(nodes: Mapping[CopySource, State], backups: Sequence[Backup], name: str) -> None:
-    """Raise ReplacedError if the nodes have recent data, but not that of the current history."""
+    """Raise ReplacedError if the database was replaced (see is_replaced)."""
     if is_replaced(nodes, backups, name):
         raise ReplacedError(f"{name} does not have the data of its earlier backups")
 
 
 def is_replaced(nodes: Mapping[CopySource, State], backups: Sequence[Backup], name: str) -> bool:
-    """Return whether the nodes have recent data, but not that of the current history."""
+    """Return whether some node is up to date, yet no node has the transactions of the current history."""
     goal = settled_position(backups, name, time.time() - MAX_LAG)
     reached = [state["position"] for state in nodes.values()]
     return bool(goal and usable(nodes)) and not any(positions.reaches(each, goal) for each in reached)
 
 
 def settled_position(backups: Sequence[Backup], name: str, until: float) -> str:
-    """Return the position that the backups of the current history reached at a moment; empty without a copy.
+    """Return the position that the backups of the current history had reached at the time `until`.
 
-    For MySQL, only copies count: a failover can lose transactions that were already fetched, and their numbers are
-    never used again.
+    The result is empty if there was no copy yet. For MySQL, only copies count, not binary logs: a failover can
+    lose transactions that were already downloaded, and the database never uses their GTIDs again.
     """
     current = [
         each for each in in_history(backups, name, history_at(backups, name)) if each.at + each.seconds <= until
@@ -51,9 +51,9 @@ def settled_position(backups: Sequence[Backup], name: str, until: float) -> str:
 
 
 def refuse_unclear(backups: Sequence[Backup], name: str, since: float) -> None:
-    """Raise RefusedError if "the latest state" can mean that of the new database, or that of the replaced one.
+    """Raise RefusedError if "the latest state" could mean either the new database or the one it replaced.
 
-    since: when the database was replaced at the earliest, in seconds since 1970.
+    A replacement before `since` (in seconds since 1970) is ignored.
     """
     marks = select(backups, name, RESTORED)
     if marks and marks[-1].replaced and marks[-1].at >= since:
@@ -61,7 +61,7 @@ def refuse_unclear(backups: Sequence[Backup], name: str, since: float) -> None:
 
 
 def choices(backups: Sequence[Backup], mark: Backup) -> str:
-    """Return how to restore the data before a mark, and the data since then."""
+    """Return instructions for restoring the data from before a mark, or from after it."""
     end = end_before(backups, mark)
     return (
         f"To restore the earlier data: cluster restore {mark.database} --to cluster --at {end}. "
@@ -72,7 +72,7 @@ def choices(backups: Sequence[Backup], mark: Backup) -> str:
 def end_before(backups: Sequence[Backup], mark: Backup) -> str:
     """Return the end of the history before a mark, for `cluster restore --at`.
 
-    It is a position, or a time if the new database has used the same numbers.
+    The result is a GTID position, or a time if the new database has reused the same GTIDs.
     """
     name = mark.database
     earlier = in_history(backups, name, mark.history)

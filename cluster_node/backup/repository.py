@@ -1,4 +1,4 @@
-"""The repository of restic. Each backup is a snapshot with one file."""
+"""The restic repository. Each backup is one restic snapshot that contains one file."""
 
 import hashlib
 import json
@@ -32,12 +32,13 @@ from cluster_node.base.errors import BusyError, RefusedError
 from cluster_node.base.files import write_atomically
 
 LOCK = "repository"
-REPOSITORY_ID = f"{PROGRAM_DATA}/repository"  # a file with the id of the repository, since it exists
-SUFFIXES = {"mariadb": "xbstream", "mysql": "tar"}  # of copies
+# This file holds the repository's id, and shows that a repository existed.
+REPOSITORY_ID = f"{PROGRAM_DATA}/repository"
+SUFFIXES = {"mariadb": "xbstream", "mysql": "tar"}  # file name suffix of a database copy, by engine
 LOCKS_TAGS = (0, 17)  # since this version, restic locks the repository to change tags (restic pull request 4709)
 LOCK_TIMEOUT = "6h"
-MAX_IDS = 1000  # in one command: the system limits the size of all arguments
-PIPE = 1 << 20  # bytes that are read ahead for restic; the limit for accounts without privileges (pipe(7))
+MAX_IDS = 1000  # snapshot ids per restic command, because the system limits the size of all arguments
+PIPE = 1 << 20  # size of the pipe to restic in bytes; the most that an unprivileged user may set (pipe(7))
 
 
 class RepositoryError(RefusedError):
@@ -45,7 +46,7 @@ class RepositoryError(RefusedError):
 
 
 class Repository:
-    """A repository."""
+    """The restic repository of this backup node."""
 
     def __init__(self, settings: Settings) -> None:
         self.settings, self.location = settings, location(settings)
@@ -67,7 +68,7 @@ class Repository:
         return subprocess.Popen(command, env=self.environment, stderr=subprocess.PIPE, **options)
 
     def run(self, *words: str) -> str:
-        """Return the output of restic. Raises RepositoryError with its last messages."""
+        """Run restic and return its output. If it fails, raise RepositoryError with its last messages."""
         process = self.start(*words, stdout=subprocess.PIPE, stdin=subprocess.DEVNULL)
         output, errors = process.communicate()
         if process.returncode != 0:
@@ -76,7 +77,7 @@ class Repository:
 
     @cached_property
     def lock_options(self) -> list[str]:
-        """Options to wait for other processes, if this version of restic locks the repository to change tags."""
+        """The options that make restic wait for its lock. Empty if this version changes tags without a lock."""
         match = re.search(r"restic (\d+)\.(\d+)", self.run("version"))
         new = match and (int(match[1]), int(match[2])) >= LOCKS_TAGS
         return ["--retry-lock", LOCK_TIMEOUT] if new else []
@@ -110,7 +111,8 @@ class Repository:
     def put(self, backup: Backup, chunks: Iterable[bytes | memoryview], run: str) -> Backup:
         """Store the data of a backup. Return it with its snapshot, sizes and digest.
 
-        run: a random id. The backup counts after `commit` only, since restic also keeps interrupted streams.
+        `run` is a random id of this attempt. The snapshot counts as a backup only after `commit`, because restic
+        also stores streams that were interrupted.
         """
         self.location.check_writable()
         words = ["backup", "--json", "--stdin", "--stdin-filename", file_name(backup)]
@@ -131,13 +133,14 @@ class Repository:
         self.tag([word for tag in tags(backup) for word in ("--set", tag)], [backup])
 
     def mark_proven(self, backups: Sequence[Backup]) -> None:
-        """Note that a restore test of these backups succeeded."""
+        """Record that a restore test of these backups succeeded."""
         if backups:  # without an id, restic would change all snapshots
             self.tag(["--add", PROVEN], backups)
 
     def tag(self, words: Sequence[str], backups: Iterable[Backup]) -> None:
-        """Change tags."""
-        with held(LOCK, shared=True):  # against `prune`; the lock of restic would wait for every running copy
+        """Change the tags of backups. `words` are the options for `restic tag`."""
+        # This lock keeps `prune` out. Taking restic's own lock instead would mean waiting for every running copy.
+        with held(LOCK, shared=True):
             if self.lock_options:
                 self.run("unlock")  # removes locks of killed processes
             self.run("tag", *(self.lock_options or ["--no-lock"]), *words, *(each.snapshot for each in backups))
@@ -208,7 +211,7 @@ def feed(process: "subprocess.Popen[bytes]", chunks: Iterable[bytes | memoryview
             count += len(chunk)
         process.stdin.close()
     except BrokenPipeError:
-        pass  # the process ended, and its messages have the reason
+        pass  # the process has exited; the caller reads the reason from its stderr
     except BaseException:
         process.kill()
         process.wait()

@@ -5,7 +5,7 @@ DAMAGED = "something in the repository was changed or is damaged"
 TRUNCATED = "a file of the repository is cut short"
 WRONG_KEY = "the key does not open the repository"
 NO_ANSWER = "the S3 store does not answer"
-# Parts of restic's messages.
+# Maps a fragment of a restic message to its explanation.
 EXPLANATIONS = {
     "wrong password": WRONG_KEY,
     "no key found": WRONG_KEY,
@@ -37,5 +37,5 @@ def explain(command: str, output: str) -> str:
 
 
 def is_stack_trace(line: str) -> bool:
-    """Return whether a line belongs to a stack trace of Go, which has no spaces."""
+    """Return whether a line belongs to a Go stack trace. Such lines are recognised by having no spaces."""
     return " " not in line.strip()

@@ -25,12 +25,12 @@ from cluster_node.base.errors import BusyError, RefusedError
 from cluster_node.base.files import read_json
 from cluster_node.mysql import positions
 
-FETCH_TRIES = 20  # with a second between them, while another process fetches
-SPACE_FACTOR = 2  # free space, as a multiple of the size of the copies
+FETCH_TRIES = 20  # attempts to download binary logs, a second apart, while another process is downloading
+SPACE_FACTOR = 2  # required free space, as a multiple of the size of the copies
 
 
 def requested(name: str) -> Request:
-    """Return the request of the operator for a database."""
+    """Return the operator's restore request for a database, or an empty request if there is none."""
     try:
         request: Request = read_json(os.path.join(REQUESTS, f"{name}.json"))
         return request
@@ -39,7 +39,7 @@ def requested(name: str) -> Request:
 
 
 def plan(settings: Settings, database: Database, repository: Repository) -> dict[str, Any]:
-    """Return what a restore would do. Standard input: the request."""
+    """Return what the restore request on standard input would do."""
     return describe(settings, database, repository, json.loads(sys.stdin.read() or "{}"))[0]
 
 
@@ -80,7 +80,7 @@ def restore(settings: Settings, database: Database, repository: Repository) -> d
 def position_writer(
     database: Database, data: str, description: dict[str, Any], start: str
 ) -> AbstractContextManager[Finish]:
-    """Return what stores the position of the restored files, and completes it in the description."""
+    """Return the context manager that stores the position in the restored files and adds it to `description`."""
     position = description.get("seat")
     if position and "sequence" in position:
         return shared_position.new_group(data, position, start)
@@ -117,10 +117,10 @@ def describe(
 
 
 def fetch_for(settings: Settings, database: Database, repository: Repository, request: Request) -> None:
-    """Fetch binary logs if the request needs later ones than the repository has.
+    """Download binary logs if the request needs later ones than the repository has.
 
-    For a node that continues with the data, all changes until now are fetched, so that it needs little from
-    others.
+    If only one node is restored, all changes up to now are downloaded, so that this node has little to catch up on
+    from the other nodes.
     """
     name = database["name"]
     if moved_repository.is_waiting(name):

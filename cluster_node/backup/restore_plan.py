@@ -16,15 +16,26 @@ from cluster_node.mysql import positions
 
 UTC = "%Y-%m-%d %H:%M:%S"
 
-# {at: UTC time, gtid: position, backup: id, seat: whether only one node gets the data, and then follows the others
-# from its position, group and sequence: the new Galera group, and the number after which its GTIDs continue}.
-# Each can be empty or missing.
+# A restore request. Each key can be empty or missing:
+#   at: The time in UTC to restore to.
+#   gtid: The GTID position to restore to.
+#   backup: The id of the copy to restore.
+#   seat: Whether only one node is restored, and then replicates from the other nodes.
+#   group: The UUID of the new Galera group.
+#   sequence: The GTID sequence number after which the new Galera group continues.
 Request = Mapping[str, Any]
 
 
 @dataclass(frozen=True)
 class Plan:
-    """The backups for a restore. goal: the last position, or ""; stop: the last second in UTC, or ""."""
+    """The backups that a restore uses, and where it stops.
+
+    Attributes:
+        copies: A full copy and its incremental copies.
+        logs: The binary logs to apply.
+        goal: The GTID position at which to stop, or "" for no limit.
+        stop: The time in UTC at which to stop, or "" for no limit.
+    """
 
     copies: list[Backup]
     logs: list[Backup]
@@ -57,7 +68,7 @@ def choose(database: Database, backups: Backups, request: Request) -> Plan:
 
 
 def later_logs(backups: Backups, plan: Plan, request: Request) -> int:
-    """Return how many fetches of binary logs are left out because the request names only a copy."""
+    """Return how many later backups of binary logs are left out because the request names only a copy."""
     if not request.get("backup") or any(request.get(key) for key in ("at", "gtid", "seat")):
         return 0
     copy = plan.copies[-1]
@@ -66,7 +77,7 @@ def later_logs(backups: Backups, plan: Plan, request: Request) -> int:
 
 
 def refuse_unreachable(backups: Backups, copy: Backup, logs: Backups, moment: float) -> None:
-    """Raise RefusedError if a moment is after the history of the copy, or after the last fetch."""
+    """Raise RefusedError if a moment is after the end of the copy's history, or after the last log download."""
     name, end = copy.database, end_of(backups, copy.database, copy.history)
     if end and moment > end.at:
         raise RefusedError(f"the history of {copy.id} ends with {end.id}, when {name} was restored")

@@ -21,7 +21,7 @@ ABOUT = "about.json"
 
 @dataclass(frozen=True)
 class UnpackedLogs:
-    """Binary logs of one fetch. start: the position at which they begin, in all domains."""
+    """One unpacked backup of binary logs. `start` is the position at which they begin, in all GTID domains."""
 
     backup: Backup
     folder: str
@@ -51,7 +51,7 @@ def unpack(repository: Repository, backup: Backup, command: Sequence[str]) -> in
             shutil.copyfileobj(stream, process.stdin, 1 << 20)
             process.stdin.close()
         except BrokenPipeError:
-            pass  # its messages have the reason
+            pass  # the process has exited; the reason is read from its stderr below
         errors = process.stderr.read().decode(errors="replace").strip()
         if process.wait() != 0:
             stream.read_rest()  # an error of the repository is reported first
@@ -60,7 +60,7 @@ def unpack(repository: Repository, backup: Backup, command: Sequence[str]) -> in
 
 
 def unpack_logs(repository: Repository, logs: Sequence[Backup], folder: str) -> list[UnpackedLogs]:
-    """Unpack binary logs, those of each fetch to a directory of their own."""
+    """Unpack each backup of binary logs to a separate directory."""
     unpacked = []
     for number, backup in enumerate(logs):
         target = os.path.join(folder, f"binlogs-{number}")
@@ -90,9 +90,12 @@ def replay(
     goal: str = "",
     stop: str = "",
 ) -> None:
-    """Apply binary logs to a server.
+    """Apply binary logs to a server that runs on a restored copy.
 
-    start: the position of its copy; goal: the last position, or ""; stop: the last second in UTC, or "".
+    Args:
+        start: The GTID position of the copy.
+        goal: The GTID position at which to stop, or "" for no limit.
+        stop: The time in UTC at which to stop, or "" for no limit.
     """
     position = server.engine.position(server.query, start)
     for number, each in enumerate(logs, 1):
@@ -103,7 +106,7 @@ def replay(
 
 
 def apply(reader: Sequence[str], client: Sequence[str], backup: Backup) -> None:
-    """Send the output of one command to the other. Raises RefusedError if one of them fails."""
+    """Pipe the output of the command `reader` into `client`. Raises RefusedError if either fails."""
     read = subprocess.Popen(reader, stdout=subprocess.PIPE, stderr=subprocess.PIPE, env=utc_environment())
     assert read.stdout
     assert read.stderr

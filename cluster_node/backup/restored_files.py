@@ -15,7 +15,7 @@ from cluster_node.base.errors import RefusedError
 
 
 def directory_of(name: str) -> str:
-    """Return the directory for a restored database. Older versions use the same name."""
+    """Return the directory for a restored database. It keeps the name that older versions of this program used."""
     return os.path.join(SCRATCH, f"{name}-look")
 
 
@@ -35,7 +35,7 @@ def serve(database: Database) -> None:
 
 
 def server_files(database: Database) -> list[str]:
-    """Return the names in the data directory that belong to the server."""
+    """Return the names in the restored data directory that are sent to a database node."""
     names = os.listdir(data_directory(database["name"]))
     return sorted(name for name in names if not name.startswith(engine_of(database).not_restored))
 
@@ -68,7 +68,7 @@ def discard(_settings: Settings, database: Database, _repository: Repository) ->
     shutil.rmtree(directory, ignore_errors=True)
     if os.path.exists(directory):
         try:
-            shutil.rmtree(directory)  # raises the reason
+            shutil.rmtree(directory)  # this second attempt raises an error that gives the reason
         except OSError as error:
             raise RefusedError(f"{error.filename} cannot be deleted: {error.strerror}") from error
     return {}

@@ -21,10 +21,14 @@ Document = dict[str, Any]
 
 
 def read() -> Document:
-    """Return {since, databases: {name: {copies|binlogs|proof|files|own: {good, bad}}}}.
+    """Return the stored results.
 
-    since: when this record began. databases: by name of a database or file set; `cluster` has the cluster's own
-    files.
+    The format is {since, databases: {NAME: {KIND: {good, bad}}}}:
+        since: When the recording began, in seconds since 1970.
+        NAME: A database, a file set, or `cluster` for the files of the control machine.
+        KIND: `copies`, `binlogs`, `proof` (restore tests), `files` or `own` (the files of the control machine).
+        good: The last successful run.
+        bad: The time and reason of the last run if that failed, otherwise null.
     """
     try:
         document: Document = read_json(STATE)
@@ -34,12 +38,12 @@ def read() -> Document:
 
 
 def last_fetch(database: str) -> Document:
-    """Return the last successful fetch of binary logs; empty without one."""
+    """Return the result of the last successful download of binary logs, or an empty dictionary."""
     return read()["databases"].get(database, {}).get("binlogs", {}).get("good") or {}
 
 
 def fetched_until(database: str) -> float:
-    """Return the time of the last successful fetch of binary logs, even without changes; 0 if there was none."""
+    """Return when binary logs were last downloaded or found to be unchanged, or 0 if that never happened."""
     moment: float = last_fetch(database).get("at", 0)
     return moment
 
@@ -61,12 +65,12 @@ def record_backup(backup: Backup) -> None:
 
 
 def summary(backup: Backup) -> Document:
-    """Return what the document says about a backup."""
+    """Return the fields of a backup that are stored in the results."""
     return {name: getattr(backup, name) for name in ("id", "kind", "at", "node", "bytes", "stored", "seconds")}
 
 
 def record_no_changes(database: str, position: str) -> None:
-    """Record that there were no changes since the last fetch."""
+    """Record that there were no changes since the last download of binary logs."""
     good = {**last_fetch(database), "at": round(time.time(), 3), "position": position}
     update(database, "binlogs", good=good, bad=None)
 

@@ -1,4 +1,4 @@
-"""Which backups of a database can be deleted."""
+"""Decide which backups of a database can be deleted."""
 
 from collections.abc import Collection, Sequence
 
@@ -11,11 +11,16 @@ Backups = Sequence[Backup]
 
 
 def expendable(backups: Backups, database: str, full_ids: Collection[str], since: float) -> list[Backup]:
-    """Return the backups that can be deleted if these full copies stay.
+    """Return the backups that can be deleted.
 
-    since: every moment after it can be restored, in seconds since 1970. Therefore, the last full copy before it
-    stays in each history of that time (or the first copy, if there is none before), with all later binary logs.
-    Marks of histories stay, too, and the last binary logs of the current history: the next fetch continues there.
+    The marks of histories are always kept. So are the last binary logs of the current history, because the next
+    download continues after them.
+
+    Args:
+        full_ids: The ids of the full copies to keep.
+        since: A time in seconds since 1970. Every later moment must remain restorable. Each history that had not
+            ended by then therefore keeps its last full copy before that time (or else its first one), and all
+            later binary logs.
     """
     own = select(backups, database)
     histories = ["", *(each.id for each in select(own, database, RESTORED))]
@@ -32,7 +37,7 @@ def expendable(backups: Backups, database: str, full_ids: Collection[str], since
 
 
 def first_needed(backups: Backups, database: str, history: str, since: float) -> Backup | None:
-    """Return the copy for the first moment to restore in a history; None if the history ended before it."""
+    """Return the oldest full copy of a history that moments after `since` need, or None if they need none."""
     end = end_of(backups, database, history)
     copies = select(in_history(backups, database, history), database, FULL)
     if not copies or (end and end.at < since):
@@ -44,7 +49,10 @@ def first_needed(backups: Backups, database: str, history: str, since: float) ->
 def needed_binlogs(
     backups: Backups, database: str, history: str, kept: Collection[str], since: float
 ) -> list[Backup]:
-    """Return the binary logs of a history after the last kept copy before a moment, or after the first copy."""
+    """Return the binary logs of a history that are needed to restore moments after `since`.
+
+    These are the logs after the last kept copy from before `since`, or else after the first kept copy.
+    """
     current = in_history(backups, database, history)
     copies = [each for each in select(current, database, *COPIES) if each.id in kept]
     if not copies:

@@ -1,6 +1,6 @@
-"""Requests to the bucket of a repository, before restic uses it.
+"""Check the S3 bucket of a repository before restic uses it.
 
-restic waits a minute for a store that refuses requests, and does not explain the reason.
+If a store refuses requests, restic retries for a minute and then does not explain the reason.
 """
 
 import base64
@@ -17,13 +17,18 @@ from urllib.parse import quote, urlsplit
 from cluster_node.backup.s3_errors import TIMEOUT, Answer, StoreError, explain_answer, explain_exception
 from cluster_node.backup.s3_signature import signed_headers
 
-PROBE = "probe"  # an object beside those of restic
-DEFAULT_REGION = "us-east-1"  # for signatures
+PROBE = "probe"  # name of the object that tests write access; it is stored next to restic's objects
+DEFAULT_REGION = "us-east-1"  # used to sign requests if the settings name no region
 MISSING = {"NoSuchKey", ""}  # error codes of a missing object; some stores send none
 
 
 class Bucket:
-    """A part of a bucket (see Location). store: the repository in restic's format; s3: its settings."""
+    """A repository location in an S3 bucket (see Location).
+
+    Args:
+        store: The address of the repository in restic's format, "s3:ENDPOINT/BUCKET/PREFIX".
+        s3: The settings of the S3 store.
+    """
 
     if_missing = "was it removed? If the topology names another store now, copy the repository there first"
 
@@ -54,7 +59,7 @@ class Bucket:
             self.writable = True
 
     def request(self, method: str, name: str, body: bytes = b"") -> Answer:
-        """Return the answer to a request for an object. Uses the region that the store names."""
+        """Send a request for an object. If no region is configured, retry with the one that the store names."""
         answer = self.send(method, name, body)
         if answer.code == "AuthorizationHeaderMalformed" and answer.region and not self.s3["region"]:
             self.region = answer.region
@@ -81,9 +86,10 @@ class Bucket:
 
     @cached_property
     def tls_context(self) -> ssl.SSLContext:
-        """TLS settings that trust the configured authority only, if there is one, as restic does.
+        """TLS settings that trust only the configured certificate authority, if there is one, as restic does.
 
-        Python 3.13 refuses private authorities without a key usage extension, restic does not.
+        Strict verification is turned off for that authority: Python 3.13 would reject a private authority without
+        a key usage extension, which restic accepts.
         """
         context = ssl.create_default_context(cafile=self.s3["authority"] or None)
         if self.s3["authority"]:

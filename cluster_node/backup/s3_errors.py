@@ -9,7 +9,7 @@ from http import HTTPStatus
 
 from cluster_node.base.errors import RefusedError
 
-TIMEOUT = 20.0  # for an answer
+TIMEOUT = 20.0  # seconds to wait for an answer
 CLOCK_TOLERANCE = 15 * 60  # seconds (Amazon S3, "RequestTimeTooSkewed")
 QUOTA = "bucket {bucket} is full: it has a quota"
 # Codes in the answer (Amazon S3 API reference, "Error responses"; XMinio...: MinIO; QuotaExceeded: Ceph).
@@ -34,7 +34,12 @@ class StoreError(RefusedError):
 
 
 class Answer:
-    """An answer of a store. text: the body; date: the header with the time of the store."""
+    """An HTTP response of an S3 store.
+
+    Args:
+        text: The body of the response.
+        date: The Date header, which gives the time on the store's clock.
+    """
 
     def __init__(self, status: int, text: str, date: str) -> None:
         self.status, self.text = status, text if status != HTTPStatus.OK else ""
@@ -44,7 +49,7 @@ class Answer:
             self.time = 0.0
 
     def element(self, name: str) -> str:
-        """Return an element of the error document on one line; empty without it."""
+        """Return the text of an XML element of the error document on one line, or "" if it is missing."""
         match = re.search(rf"<{name}>([^<]*)</{name}>", self.text)
         return " ".join(match[1].split())[:200] if match else ""
 
@@ -66,7 +71,7 @@ class Answer:
 
 
 def explain_answer(answer: Answer, verb: str, bucket: str) -> str:
-    """Return why a store refuses a request. verb: read or write."""
+    """Return why a store refused a request. `verb` is "read" or "write"."""
     difference = time.time() - answer.time if answer.time else 0
     if answer.code == "RequestTimeTooSkewed" or abs(difference) > CLOCK_TOLERANCE:
         direction = "ahead of" if difference > 0 else "behind"

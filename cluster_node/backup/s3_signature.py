@@ -10,7 +10,10 @@ def signed_headers(
 ) -> dict[str, str]:
     """Return the headers of a signed request.
 
-    path: as it is sent, without a query. keys: the access key id and the secret. now: in seconds since 1970.
+    Args:
+        path: The URL path exactly as it is sent, without a query.
+        keys: The access key id and the secret access key.
+        now: The current time in seconds since 1970.
     """
     timestamp = time.strftime("%Y%m%dT%H%M%SZ", time.gmtime(now))
     digest = hashlib.sha256(body).hexdigest()

@@ -35,7 +35,7 @@ def file_set(settings: Settings, name: str) -> FileSet:
 
 
 def named(rows: list[Mapping[str, Any]], name: str, kind: str) -> Mapping[str, Any]:
-    """Return the row with this name. Raises RefusedError without one."""
+    """Return the row with this name. Raises RefusedError if there is none."""
     by_name = {row["name"]: row for row in rows}
     if name not in by_name:
         raise RefusedError(

@@ -1,7 +1,8 @@
-"""The position of restored files with which one node joins the other nodes of its database again.
+"""Find and store the position from which a single restored node rejoins the other nodes of its database.
 
-In the modes `replication` and `group_replication`, every position is possible. In Galera, it must be that of a
-transaction with a known seqno. Requests and descriptions of such a restore call the position `seat`.
+In the modes `replication` and `group_replication`, a node can rejoin from any position. In Galera, the position
+must be that of a transaction with a known seqno. In restore requests and results, this position has the key
+`seat`.
 """
 
 import time
@@ -23,8 +24,9 @@ from cluster_node.base.errors import RefusedError
 from cluster_node.mysql import positions
 
 GALERA = "galera"
-# gtid; of Galera also group and seqno, which is 0 until the server reports it. A new Galera group has `sequence`
-# instead of gtid: the last part of the GTID after which its GTIDs continue.
+# A position has the key `gtid`. In Galera, it also has `group` and `seqno`; the seqno is 0 until it has been read
+# from the restored files. The position of a new Galera group has `sequence` instead of `gtid`: the GTID sequence
+# number after which the group continues.
 Position = dict[str, Any]
 Finish = Callable[[TemporaryServer], None]
 
@@ -45,9 +47,11 @@ def refuse_earlier_history(backups: Backups, copy: Backup) -> None:
 def last_position(
     database: Database, repository: Repository, logs: Sequence[Backup], start: str
 ) -> tuple[list[Backup], Position]:
-    """Return the binary logs to apply, and the last possible position.
+    """Return the binary logs to apply, and the latest position from which a node can rejoin.
 
-    logs: all binary logs after a copy; start: the position of the copy.
+    Args:
+        logs: All binary logs after the restored copy.
+        start: The position of that copy.
     """
     if database["mode"] != GALERA:
         return [*logs], {"gtid": logs[-1].position if logs else start, "seqno": 0}
@@ -73,11 +77,17 @@ def last_numbered(
 
 @contextmanager
 def stored_position(database: Database, data: str, position: Position | None) -> Iterator[Finish]:
-    """Return a function to call after the binary logs were applied.
+    """Provide a function that the caller runs after it has applied the binary logs.
 
-    For Galera, it stores the position in the files. For MySQL, it reads the exact GTID set from the server. Both
-    complete the values in `position`, which is from `last_position`, or None if no node continues with the files.
-    Raises RefusedError at the end if the files of a Galera node have a different position.
+    For Galera, the function stores the position in the files. For MySQL, it reads the exact GTID set from the
+    server. In both cases, `position` is updated in place.
+
+    Args:
+        data: The restored data directory.
+        position: The result of `last_position`, or None if no node will rejoin with these files.
+
+    Raises:
+        RefusedError: At the end of the block, the files of a Galera node have a different position.
     """
     if position and positions.is_set(position["gtid"]):
 
@@ -101,11 +111,15 @@ def stored_position(database: Database, data: str, position: Position | None) ->
 
 @contextmanager
 def new_group(data: str, position: Position, start: str) -> Iterator[Finish]:
-    """Return a function that stores the first position of a new Galera group in restored files.
+    """Provide a function that stores the first position of a new Galera group in restored files.
 
-    Nodes with such files form a group without copying data from each other. position: group and sequence; this
-    function adds the seqno. start: the GTID of the copy. The new seqno is higher than that of the previous group,
-    because InnoDB uses the highest one of all groups (trx_rseg_read_wsrep_checkpoint).
+    Nodes with such files form a group without copying data from each other. The new seqno is higher than that of
+    the previous group, because InnoDB uses the highest seqno of all groups (trx_rseg_read_wsrep_checkpoint).
+
+    Args:
+        data: The restored data directory.
+        position: The `group` and `sequence` of the new group. This function adds `seqno` to it.
+        start: The GTID of the restored copy.
     """
     group, seqno = position["group"], galera.position(data)[1] + 1
     position["seqno"] = seqno

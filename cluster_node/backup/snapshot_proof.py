@@ -1,4 +1,4 @@
-"""Test a snapshot of a service: its program starts a temporary server on it, and compares the data."""
+"""Run a restore test ("proof") of a service's snapshot: start a temporary server on it and compare the data."""
 
 import json
 from typing import Any
@@ -20,13 +20,13 @@ class ProofError(RefusedError):
 
 
 def fetch_and_prove(settings: Settings, files: FileSet, repository: Repository) -> dict[str, Any]:
-    """Copy files of nodes. Copy a snapshot, and test it at once, while keys that expire are still in it."""
+    """Back up a file set. Test a snapshot of a service immediately, before the keys in it expire."""
     copied = file_sets.fetch(settings, files, repository)
     return {**copied, "proof": prove(settings, files, repository)} if file_sets.is_snapshot(files) else copied
 
 
 def prove(_settings: Settings, files: FileSet, repository: Repository) -> dict[str, Any]:
-    """Test the last snapshot, and return the result, which is also stored. Raises ProofError with the reason."""
+    """Run a restore test of the last snapshot. Store and return the result, or raise ProofError on failure."""
     name = files["name"]
     with held(f"prove-{name}", wait=False), temporary_folder(f"{name}-proof") as folder:
         stopwatch = Stopwatch()

@@ -21,15 +21,20 @@ from cluster_node.base.errors import RefusedError
 from cluster_node.base.files import read_json
 from cluster_node.mysql import positions
 
-MOST, LONGEST = 20, 300  # statements, and characters of each
+MOST, LONGEST = 20, 300  # limits: the number of statements in a result, and the characters per statement
 
 
 def find(_settings: Settings, database: Database, repository: Repository) -> dict[str, Any]:
     """Return the last matching statements of the current history, the latest first.
 
-    The file DATABASE-find.json has the request: {pattern: a regular expression, since: seconds since 1970}. The
-    result also has the number of fetches, the time from which they were searched, and the number of transactions
-    without text (mute).
+    The request is read from the file DATABASE-find.json. It has the keys:
+        pattern: The regular expression to search for.
+        since: The earliest time to search, in seconds since 1970.
+
+    Besides `statements` and `request`, the result has the keys:
+        fetches: The number of backups of binary logs since that time.
+        from: That time, in UTC.
+        mute: The number of transactions that could not be searched because the log has no SQL text for them.
     """
     name = database["name"]
     request = read_json(os.path.join(REQUESTS, f"{name}-find.json"))
@@ -38,20 +43,21 @@ def find(_settings: Settings, database: Database, repository: Repository) -> dic
     current = in_history(backups, name, history_at(backups, name))
     logs = [each for each in select(current, name, BINLOGS) if each.at >= request["since"]]
     statements: dict[str, Statement] = {}
-    mute = 0
+    without_text = 0
     with held(f"find-{name}", wait=False), temporary_folder(f"{name}-find") as folder:
         for backup in reversed(logs):
             matches = list(matching(repository, backup, database, pattern, folder))
-            mute += matches.count(None)
+            without_text += matches.count(None)
             for each in filter(None, reversed(matches)):
-                statements.pop(each.gtid, None)  # the earlier fetch knows the position before it
+                # A duplicate: only the earlier backup has the right position before it.
+                statements.pop(each.gtid, None)
                 statements[each.gtid] = each
             if len(statements) >= MOST:
                 break
     return {
         "statements": [{**asdict(each), "text": each.text[:LONGEST]} for each in [*statements.values()][:MOST]],
         "fetches": len(logs),
-        "mute": mute,
+        "mute": without_text,
         "request": request,
         "from": time.strftime("%Y-%m-%dT%H:%M:%S", time.gmtime(request["since"])),
     }
@@ -68,7 +74,7 @@ def compiled(pattern: str) -> re.Pattern[str]:
 def matching(
     repository: Repository, backup: Backup, database: Database, pattern: re.Pattern[str], folder: str
 ) -> Iterator[Statement | None]:
-    """Yield the matching statements of one fetch, and None for each transaction without text."""
+    """Yield the matching statements in one backup of binary logs, and None per transaction without SQL text."""
     engine, domain = engine_of(database), database["domain"]
     for logs in unpack_logs(repository, [backup], folder):
         process = subprocess.Popen(

@@ -11,7 +11,12 @@ SESSION = re.compile(r"^(use |SET |START TRANSACTION|BEGIN|COMMIT|ROLLBACK|DELIM
 
 @dataclass(frozen=True)
 class Statement:
-    """The statements of a transaction. at: time in UTC; before: the position before the transaction."""
+    """The statements of one transaction.
+
+    Attributes:
+        at: The time of the transaction in UTC.
+        before: The GTID position just before the transaction.
+    """
 
     at: str
     gtid: str
@@ -20,7 +25,7 @@ class Statement:
 
 
 def statement_text(line: str) -> str:
-    """Return the part of a line that belongs to a statement; empty for what the printing program adds."""
+    """Return the SQL in a line, or "" for the comments and session commands that the binlog tool adds."""
     line = line.strip().removesuffix(DELIMITER).strip()
     return "" if SESSION.match(line) else line
 

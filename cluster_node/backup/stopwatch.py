@@ -4,7 +4,7 @@ import time
 
 
 class Stopwatch:
-    """The durations of steps in seconds. at: when it started, in seconds since 1970."""
+    """Measures the steps of a command in seconds. `at` is the start time, in seconds since 1970."""
 
     def __init__(self) -> None:
         self.at, self.began, self.last = round(time.time(), 3), time.monotonic(), time.monotonic()

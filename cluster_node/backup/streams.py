@@ -1,4 +1,4 @@
-"""Streams of data and messages between this program and others."""
+"""Read the data streams and messages of child processes."""
 
 import hashlib
 import subprocess
@@ -49,7 +49,7 @@ class OutputReader:
             thread.start()
 
     def read(self, name: str, stream: IO[bytes]) -> None:
-        """Keep the last lines of a stream, without stack traces: the reason is before them."""
+        """Keep the last lines of a stream. Drop stack traces, which would push out the preceding error message."""
         for line in (raw.decode(errors="replace") for raw in stream):
             if name == "stdout" or not is_stack_trace(line):
                 self.lines[name] = [*self.lines[name][-LAST_LINES:], line]

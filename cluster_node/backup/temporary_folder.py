@@ -10,7 +10,7 @@ from cluster_node.backup.settings import SCRATCH
 
 @contextmanager
 def temporary_folder(name: str) -> Iterator[str]:
-    """Create a directory that is deleted at the end. One that a killed process left is deleted first."""
+    """Create a directory that is deleted at the end of the block. A leftover of the same name is deleted first."""
     folder = os.path.join(SCRATCH, name)
     shutil.rmtree(folder, ignore_errors=True)
     os.makedirs(folder, mode=0o700)

@@ -50,7 +50,7 @@ class TemporaryServer:
         return [line.split("\t") for line in done.stdout.splitlines()]
 
     def why_not_started(self) -> str:
-        """Return why it did not start, with the last errors in its log."""
+        """Return why the server did not start, with the last errors in its log."""
         try:
             with open(f"{self.data}.log", encoding="utf-8", errors="replace") as file:
                 lines = [line.strip() for line in file if "[ERROR]" in line] or ["its log has no errors"]

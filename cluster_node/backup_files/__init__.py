@@ -1,1 +1,1 @@
-"""Copies of files of this node, and their return from a backup (role backup_files)."""
+"""Send files of this node to backup nodes, and restore them from a backup (role backup_files)."""

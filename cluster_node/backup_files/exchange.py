@@ -4,11 +4,11 @@
   receive SET < TAR   unpack files into a separate directory
   put SET             move the new files next to the current ones, then exchange them by renaming
   undo SET            return to the previous files; the restored ones are moved aside
-  forget SET          delete all files that were moved aside
+  count SET           report how many entries (for example keys) the service of a snapshot set holds
   count SET           report how many entries a service has
 
 `receive SET absent` and `put SET absent` restore only missing paths. Each step can be repeated after an
-interruption. A database of Prometheus is not replaced while Prometheus uses it.
+interruption. A Prometheus database is not replaced while Prometheus uses it.
 
 The result is JSON. Exit code 1: failed, with the reason on stderr.
 """
@@ -30,7 +30,7 @@ from cluster_node.base.files import read_json
 SETTINGS, STAGING = "/etc/cluster/backup-files.json", "/var/lib/cluster/files-restore"
 INCOMING, PREVIOUS, UNDONE = ".restored-coming", ".before-restore", ".restored-undone"
 DELETED = ".deleted"  # added to the name of files that are being deleted
-SNAPSHOT = ".snapshot"  # below the restored files, until the service's program has used it
+SNAPSHOT = ".snapshot"  # subdirectory that holds a received snapshot until it is converted to data files
 UNPACK = ["tar", "--extract", "--numeric-owner", "--same-owner", "--same-permissions", "--xattrs", "--acls"]
 State = dict[str, list[str]]
 
@@ -64,7 +64,7 @@ def receive(name: str, paths: Sequence[str]) -> State:
 
 
 def unpack(name: str, folder: str) -> None:
-    """Unpack the tar on stdin to a new directory. A snapshot becomes the files of its service."""
+    """Unpack the tar on stdin to a new directory. A snapshot is converted to the data files of its service."""
     program = programs().get(name)
     target = os.path.join(folder, SNAPSHOT) if program else folder
     os.makedirs(target, mode=0o700)
@@ -96,7 +96,7 @@ def put(name: str, paths: Sequence[str]) -> State:
 
 
 def undo(name: str, paths: Sequence[str]) -> State:
-    """Return to the previous files. A path that did not exist before the restore stays."""
+    """Put the previous files back. A restored path that did not exist before the restore is left in place."""
     refuse_used_databases(paths)
     for path in paths:
         if os.path.lexists(path + PREVIOUS):
@@ -108,7 +108,7 @@ def undo(name: str, paths: Sequence[str]) -> State:
 
 
 def forget(name: str, paths: Sequence[str]) -> State:
-    """Delete all files that were moved aside. They are renamed first, so that `undo` uses no part of them."""
+    """Delete all files that were moved aside. Rename them first, so that `undo` never finds half-deleted ones."""
     for kept in (path + end for path in paths for end in (PREVIOUS, UNDONE)):
         remove(kept + DELETED)
         if os.path.lexists(kept):
@@ -119,12 +119,12 @@ def forget(name: str, paths: Sequence[str]) -> State:
 
 
 def count(name: str, _paths: Sequence[str]) -> dict[str, int]:
-    """Return how many entries a service has."""
+    """Return how many entries, for example keys, the service of a snapshot set holds."""
     return {"entries": int(snapshots.run(programs()[name], "count"))}
 
 
 def programs() -> dict[str, str]:
-    """Return the programs for snapshots by the names of their sets."""
+    """Return the snapshot program of each service, by the name of its file set."""
     found: dict[str, str] = read_json(SETTINGS).get("programs", {})
     return found
 
@@ -138,7 +138,7 @@ def remove(path: str) -> None:
 
 
 def refuse_used_databases(paths: Sequence[str]) -> None:
-    """Raise RefusedError if Prometheus uses a database in these paths. It would write to the files moved aside."""
+    """Raise RefusedError if Prometheus uses a database in these paths: it would keep writing to the old files."""
     if databases := list(prometheus.databases(paths)):
         opened = list(open_files())
         used = [folder for folder in databases if any(name.startswith(f"{folder}/") for name in opened)]

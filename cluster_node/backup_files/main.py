@@ -1,7 +1,8 @@
 """Send files of this node, and snapshots of its services, to backup nodes.
 
-GET /files?set=NAME returns a tar of the paths that the topology lists under this name, or of a new snapshot. An
-incomplete tar has no end mark. This program changes nothing and has no access to the repository.
+GET /files?set=NAME returns a tar of the paths that the topology lists under that name, or of a new snapshot.
+If the tar is incomplete, the response ends without its final chunk, so the client notices. This program changes
+nothing and has no access to the repository.
 """
 
 import os
@@ -16,9 +17,10 @@ from cluster_node.base.copy_server import Request, serve
 from cluster_node.base.errors import RefusedError
 
 SETTINGS = "/etc/cluster/backup-files.json"
-TEMPORARY = "/var/tmp"  # of this service only; systemd deletes it when the service stops
+TEMPORARY = "/var/tmp"  # private to this service; systemd deletes it when the service stops
 CHUNK = 1 << 20
-# The same files always give the same bytes. Owners are numbers, since another node may not know their names.
+# With these options, the same files always give the same archive. Owners are stored as numbers, because another
+# node may not know their names.
 TAR = [
     "tar", "--create", "--format=posix",
     "--pax-option=exthdr.name=%d/PaxHeaders/%f,delete=atime,delete=ctime",
@@ -26,7 +28,7 @@ TAR = [
     "--warning=no-file-changed", "--warning=no-file-removed",
     "--warning=no-file-ignored", "--file=-",
 ]  # fmt: skip
-SUCCESS = (0, 1)  # 1: a file changed while it was read, as files of a running service can
+SUCCESS = (0, 1)  # exit codes of tar; 1 means that a file changed while it was read, which is normal here
 
 
 class FilesRequest(Request):
@@ -58,7 +60,7 @@ class FilesRequest(Request):
             self.send_tar([f"{folder}/{name}" for name in os.listdir(folder)], folder)
 
     def send_tar(self, paths: Sequence[str], folder: str = "/") -> None:
-        """Send a tar. folder: the names in it are relative to this one."""
+        """Send a tar of the paths. The names in the tar are relative to `folder`."""
         with Tar(paths, folder) as tar:
             self.send_stream(tar.chunks(), tar.is_complete)
 

@@ -1,8 +1,9 @@
-"""Databases of Prometheus in the files of a backup.
+"""Detect whether a Prometheus database was compacted while its files were copied.
 
-Blocks never change. The write-ahead log and the chunks of the last hours only grow, and Prometheus repairs their
-end when it starts. But data that a compaction moves during a copy can be missing in it (Prometheus
-documentation, "Storage", and tsdb/docs/format in its source).
+Copying a running database is otherwise safe: blocks never change, the write-ahead log and the chunks of the last
+hours only grow, and Prometheus repairs their truncated ends when it starts. But data that a compaction moves
+during the copy can be missing from the copy (Prometheus documentation, "Storage", and tsdb/docs/format in its
+source).
 """
 
 import glob

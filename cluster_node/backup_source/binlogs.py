@@ -12,15 +12,15 @@ from cluster_node.backup_source.errors import RequestError
 from cluster_node.base.mysql import Server
 
 CHUNK = 1 << 20
-PURGED = 410  # status of HTTP
-Logs = Sequence[tuple[str, str]]  # names, and the positions at which they begin
+PURGED = 410  # the HTTP status that tells the client that the requested logs were purged
+Logs = Sequence[tuple[str, str]]  # the name of each binary log, and the position at which it begins
 
 
 def after(engine: Engine, position: str) -> Logs | None:
-    """Return the binary logs with all changes after a position, the oldest first; None without changes.
+    """Return the binary logs with all changes after a position, oldest first, or None if there are no changes.
 
-    The last one is still written: only its start is used. Raises RequestError with code 410 if the next change was
-    already purged.
+    The server is still writing the last log in the result, so only its start position is used. Raises RequestError
+    with status 410 if the next change was already purged.
     """
     with connect(60.0) as server:
         if not engine.has_changes_after(server, position):
@@ -28,7 +28,7 @@ def after(engine: Engine, position: str) -> Logs | None:
         if waits_for_replica(engine, server):
             reason = "no replica acknowledges changes: closing a binary log would block the server"
             raise RequestError(reason, 503)
-        server.execute("FLUSH LOCAL BINARY LOGS")  # closes the current one; the statement is not replicated
+        server.execute("FLUSH LOCAL BINARY LOGS")  # closes the current log; LOCAL keeps it from being replicated
         logs: list[tuple[str, str]] = []
         for name in reversed(names(server)):
             start = engine.log_start(server, name)
@@ -55,8 +55,8 @@ def names(server: Server) -> list[str]:
 def waits_for_replica(engine: Engine, server: Server) -> bool:
     """Return whether commits wait for a replica, and none is connected.
 
-    Closing a log waits in the same way, and blocks everything that reads the list of logs (rotate_and_purge in
-    MariaDB's sql/log.cc and MySQL's sql/binlog.cc).
+    Closing a binary log would then wait too, and block everything that reads the list of logs (rotate_and_purge
+    in MariaDB's sql/log.cc and MySQL's sql/binlog.cc).
     """
     rows = (row.values() for row in server.rows(f"SHOW GLOBAL STATUS LIKE '{engine.semi_sync}\\_%'"))
     status = {str(name).lower().removeprefix(engine.semi_sync): str(value) for name, value in rows}

@@ -1,4 +1,4 @@
-"""A copy of the database, or of its changes since an LSN, as a stream. The server continues to run."""
+"""Stream a copy of the database, or of its changes since an LSN, while the server keeps running."""
 
 import os
 import shutil
@@ -18,7 +18,7 @@ RUN = "/run/cluster-backup-source"
 CHUNK = 1 << 20
 RETRY_SECONDS = 5.0
 COPYING = threading.Lock()
-RESULTS: dict[str, dict[str, Any]] = {}  # of the last copies, by their runs
+RESULTS: dict[str, dict[str, Any]] = {}  # results of the last copies, by run id
 MAX_RESULTS = 8
 
 
@@ -41,7 +41,7 @@ def remove_leftovers(engine: Engine) -> None:
 
 
 def remove_leftovers_if_idle(engine: Engine) -> None:
-    """Remove what interrupted copies left, unless a copy is running, which removes it itself."""
+    """Remove what interrupted copies left. Skip that if a copy is running, because it cleans up itself."""
     if COPYING.acquire(blocking=False):
         try:
             remove_leftovers(engine)
@@ -50,10 +50,12 @@ def remove_leftovers_if_idle(engine: Engine) -> None:
 
 
 class Copy:
-    """A copy. Only one can run at a time.
+    """A copy in progress. Only one can run at a time.
 
-    run: the client's id for it; since: the LSN at which an incremental copy begins, 0 for a full one; rate: in
-    MB per second, 0 for no limit.
+    Args:
+        run: The id that the client chose for this copy.
+        since: The LSN at which an incremental copy begins, or 0 for a full copy.
+        rate: The speed limit in MB per second, or 0 for no limit.
     """
 
     def __init__(self, engine: Engine, run: str, since: int, rate: float) -> None:

@@ -7,7 +7,7 @@ SECONDS = 10.0
 
 
 def connect(seconds: float = SECONDS) -> Server:
-    """Return a connection as the account of the server. seconds: time limit of a statement."""
+    """Connect as the server's system account. `seconds` is the time limit for each statement."""
     return Server(account=ACCOUNT, seconds=seconds)
 
 

@@ -1,4 +1,4 @@
-"""What the service needs of an engine. MariaDB and MySQL implement it."""
+"""The interface that the backup source needs from a database engine. mariadb.py and mysql.py implement it."""
 
 import subprocess
 from abc import ABC, abstractmethod
@@ -6,20 +6,20 @@ from typing import IO, Any, ClassVar
 
 from cluster_node.base.mysql import Server
 
-PIPE = 1 << 20  # bytes that are read ahead while others are sent
+PIPE = 1 << 20  # size of the pipe in bytes, so that the copier can read ahead while data is being sent
 
 
 class Engine(ABC):
     """Statements and commands of one engine."""
 
-    copier: ClassVar[str]  # the program that makes a copy, for errors
-    is_primary: ClassVar[str]  # statements with one value
-    position: ClassVar[str]
-    history: ClassVar[str]
+    copier: ClassVar[str]  # name of the program that makes a copy, for error messages
+    is_primary: ClassVar[str]  # a query that returns 1 on the primary
+    position: ClassVar[str]  # a query that returns the GTID position
+    history: ClassVar[str]  # a query that returns the GTID state, which also covers earlier primaries
     semi_sync: ClassVar[str]  # prefix of the status variables of semisynchronous replication
-    session: ClassVar[str]  # settings for reading all tables
-    hash: ClassVar[str]  # function for a digest of its argument
-    columns: ClassVar[str]  # names and types of the stored columns of a table
+    session: ClassVar[str]  # SQL that prepares a session for reading all tables
+    hash: ClassVar[str]  # an SQL expression that hashes the value in its placeholder {}
+    columns: ClassVar[str]  # a query that returns the names and types of a table's stored columns
 
     @abstractmethod
     def begin_snapshot(self, server: Server) -> str:
@@ -27,9 +27,12 @@ class Engine(ABC):
 
     @abstractmethod
     def start_copy(self, folder: str, since: int, log: IO[str]) -> subprocess.Popen[bytes]:
-        """Return a process that writes a copy to its standard output.
+        """Start a process that writes a copy to its standard output, and return the process.
 
-        folder: for files about the copy; since: the LSN from which an incremental copy begins, otherwise 0.
+        Args:
+            folder: The directory for the files that describe the copy.
+            since: The LSN from which an incremental copy begins, or 0 for a full copy.
+            log: The file for the messages of the process.
         """
 
     @abstractmethod
@@ -52,5 +55,5 @@ class Engine(ABC):
     def has_next_change(self, server: Server, name: str, start: str, position: str) -> bool:
         """Return whether the first change after a position is in this binary log or in a later one.
 
-        start: the position at which the log begins.
+        `start` is the position at which the log `name` begins.
         """

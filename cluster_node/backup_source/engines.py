@@ -1,4 +1,4 @@
-"""The engines by the names that the settings use."""
+"""Look up a database engine by the name that the settings use."""
 
 from cluster_node.backup_source.engine import Engine
 from cluster_node.backup_source.mariadb import MariaDB

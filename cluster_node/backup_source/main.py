@@ -1,10 +1,10 @@
 """Send copies of this node's database to backup nodes.
 
-  GET /state[?after=GTID]   the node's role, health and position; reaches_back: whether replication can continue
-                            from `after`
-  GET /copy?run=ID          a copy, as the engine streams it; since=LSN: only the changes since then; rate=NUMBER:
-                            at most this many MB per second
-  GET /made?run=ID          the result of this copy: whether it is complete, and its position
+  GET /state[?after=GTID]   the node's role, health and position; with `after`, the key `reaches_back` says
+                            whether the binary logs have all changes after that position
+  GET /copy?run=ID          a copy, in the engine's stream format; with since=LSN, only the changes since that LSN;
+                            with rate=NUMBER, at most that many MB per second
+  GET /made?run=ID          the result of the copy with that id: whether it is complete, and its position
   GET /binlogs?after=GTID   a tar of the binary logs since a position
   GET /digests              the digest of every table at one position
 
@@ -84,7 +84,7 @@ class DatabaseRequest(Request):
         self.send_json(200, table_digests.digests(self.engine))
 
     def log_request(self, code: int | str = "-", size: int | str = "-") -> None:
-        """Log a request, except for the state, which is requested every minute."""
+        """Log a request, except for /state, which is requested every minute."""
         if not self.path.startswith("/state"):
             super().log_request(code, size)
 

@@ -1,7 +1,7 @@
 """Copies and positions of MariaDB.
 
-A position has one GTID for each replication domain. Only domains that the client names are compared, since the
-others have local transactions of single nodes.
+A position has one GTID for each replication domain. Only the domains that the client names are compared, because
+the other domains hold transactions that are local to single nodes.
 """
 
 import os
@@ -18,7 +18,7 @@ BACKUP = [
     "mariabackup", "--backup", "--skip-ssl", "--user=mysql", f"--socket={SOCKET}", "--stream=xbstream",
     "--parallel=1",
 ]  # fmt: skip
-FIRST_EVENTS = 500  # the first replicated change is among them
+FIRST_EVENTS = 500  # events to search for the first replicated change of a binary log
 
 
 class MariaDB(Engine):
@@ -54,9 +54,9 @@ class MariaDB(Engine):
     def describe_copy(self, folder: str) -> dict[str, Any]:
         """See the base class. mariabackup writes the values to files (its documentation, "Files Created").
 
-        The GTID in these files is @@gtid_current_pos. On a Galera node or a former primary, it lacks
-        transactions that another server wrote. Therefore, the server is asked for the GTIDs at this place of the
-        binary log.
+        The GTID in these files is not used. It is @@gtid_current_pos, which on a Galera node or a former primary
+        lacks transactions that another server wrote. Instead, the server is asked for the GTID position at the
+        binary log offset that the files name.
         """
         points = dict(re.findall(r"^(\w+) = (\S+)$", information(folder, "checkpoints"), re.MULTILINE))
         place = re.search(
@@ -81,7 +81,7 @@ class MariaDB(Engine):
         return text(server, "SELECT BINLOG_GTID_POS(%s, 4)", name)
 
     def has_next_change(self, server: Server, name: str, start: str, position: str) -> bool:
-        """See the base class. The first log of a copied node has no start position: its first change decides."""
+        """See the base class. A cloned node's first log has no start position, so its first change is used."""
         if begins := in_domains_of(position, start):
             return gtid.has_all_after(begins, "", position)
         first = first_transaction(server, name, position)
@@ -89,20 +89,20 @@ class MariaDB(Engine):
 
 
 def information(folder: str, name: str) -> str:
-    """Return the text of a file that mariabackup writes beside a copy. Since 11.4, it has another prefix."""
+    """Return the text of a metadata file of mariabackup. The prefix of these files changed in MariaDB 11.4."""
     paths = [os.path.join(folder, prefix + name) for prefix in ("mariadb_backup_", "xtrabackup_")]
     with open(next(filter(os.path.exists, paths), paths[0]), encoding="utf-8") as file:
         return file.read()
 
 
 def in_domains_of(position: str, other: str) -> str:
-    """Return the part of the second position that is in a domain of the first one."""
+    """Return the GTIDs of `other` whose domains also occur in `position`."""
     domains = gtid.last_sequences(position)
     return ",".join(str(each) for each in gtid.parse(other) if each.domain in domains)
 
 
 def first_transaction(server: Server, name: str, position: str) -> str:
-    """Return the first transaction of a binary log in a domain of the position; empty without one."""
+    """Return the first GTID in a binary log whose domain occurs in `position`, or "" if there is none."""
     events = server.rows(f"SHOW BINLOG EVENTS IN '{name}' LIMIT {FIRST_EVENTS}")
     gtids = (re.search(r"GTID (\d+-\d+-\d+)", row["Info"]) for row in events if row["Event_type"] == "Gtid")
     return next(filter(None, (in_domains_of(position, each[1]) for each in gtids if each)), "")

@@ -16,14 +16,15 @@ from cluster_node.mysql import positions
 
 PURGED = "SELECT @@GLOBAL.gtid_purged"
 RUNNING_COPIES = "SELECT id FROM information_schema.processlist WHERE user = 'mysql' AND info LIKE 'CLONE LOCAL%'"
-KILL_SECONDS = 30  # until the server ends a copy
+KILL_SECONDS = 30  # how long to wait for the server to abort a running clone
 
 
 class MySQL(Engine):
     """See the base class."""
 
     copier = "the copy"
-    # Replicas are read-only. A fenced primary is also read-only, and has all changes.
+    # Replicas are read-only. A fenced primary is read-only too, so it counts as a replica here; it has all
+    # changes.
     is_primary = "SELECT @@GLOBAL.super_read_only = 0"
     position = history = mysql_clone.POSITION
     semi_sync = "rpl_semi_sync_source"
@@ -34,7 +35,7 @@ class MySQL(Engine):
     AND COALESCE(generation_expression, '') = '' ORDER BY ordinal_position"""
 
     def begin_snapshot(self, server: Server) -> str:
-        """See the base class. Commits wait for this moment."""
+        """See the base class. Commits are blocked briefly while the transaction begins."""
         server.execute("FLUSH TABLES WITH READ LOCK")
         try:
             server.execute("START TRANSACTION WITH CONSISTENT SNAPSHOT")
@@ -43,7 +44,7 @@ class MySQL(Engine):
             server.execute("UNLOCK TABLES")
 
     def start_copy(self, folder: str, since: int, log: IO[str]) -> subprocess.Popen[bytes]:  # noqa: ARG002
-        """See the base class. The copy is always complete."""
+        """See the base class. MySQL has no incremental copies, so `since` is ignored."""
         words = [sys.executable, "-I", sys.argv[0], mysql_clone.COMMAND, folder]
         return subprocess.Popen(words, stdout=subprocess.PIPE, stderr=log, stdin=subprocess.DEVNULL, pipesize=PIPE)
 

@@ -1,7 +1,7 @@
 """Copy all data of MySQL with its clone plugin, and write it to standard output as a tar.
 
-This is a process of its own, which can be killed at any time. The server writes the copy to a local directory. The
-required space is checked before and during the copy (MySQL's manual, "Cloning Data Locally").
+The copy runs in a separate process, which can be killed at any time. The server first writes the copy to a local
+directory, so free space is checked before and during the copy (MySQL's manual, "Cloning Data Locally").
 """
 
 import json
@@ -23,10 +23,11 @@ COMMAND = "clone"
 # The server's AppArmor profile lets it write here.
 FOLDER = "/var/lib/mysql-files/cluster-backup"
 POSITION = "SELECT @@GLOBAL.gtid_executed"
-DESCRIPTION = "copy.json"  # in the directory for information about the copy
+DESCRIPTION = "copy.json"  # the file that describes the copy: its positions and server version
 COPY_SECONDS = 6 * 3600.0
-RESERVED_BYTES, MIN_FREE_BYTES = 512 << 20, 128 << 20  # free space: that must remain, and at which a copy is ended
-KEEPALIVE_SECONDS = 30  # the client expects data within its time limit
+RESERVED_BYTES = 512 << 20  # a copy starts only if this much space will remain free
+MIN_FREE_BYTES = 128 << 20  # a running copy is aborted below this much free space
+KEEPALIVE_SECONDS = 30  # interval of filler data, which keeps the client from timing out during the clone
 SERVER_SETTINGS = "cluster-backup.cnf"
 # Settings that a server needs to read the files.
 NEEDED_SETTINGS = ("innodb_page_size", "innodb_data_file_path", "lower_case_table_names")
@@ -34,7 +35,7 @@ NOT_COPIED = ("binlog.", "relay", "#innodb_temp", "ibtmp", "cluster-aside", ".cl
 
 
 def copy(folder: str) -> None:
-    """Copy the data, then replace this process by tar. folder: for information about the copy."""
+    """Copy the data, then replace this process with tar. The description of the copy is written to `folder`."""
     try:
         check_space(needed_bytes(), shutil.disk_usage(os.path.dirname(FOLDER)).free)
         clone(folder)
@@ -96,7 +97,7 @@ def position(server: Server) -> str:
 
 
 def run_clone(server: Server, errors: list[str]) -> None:
-    """Execute the statement, and append its error to the list."""
+    """Run CLONE LOCAL. If it fails, append the message to `errors`."""
     try:
         server.execute(f"CLONE LOCAL DATA DIRECTORY = '{FOLDER}'")
     except pymysql.MySQLError as error:
@@ -104,9 +105,15 @@ def run_clone(server: Server, errors: list[str]) -> None:
 
 
 def wait(work: threading.Thread, observer: Server, connection: int) -> None:
-    """Wait for the copy, and send data to keep the client waiting. connection: the id of the copying connection.
+    """Wait for the clone to end, and meanwhile send filler data so that the client does not time out.
 
-    Raises RefusedError when the disk is almost full.
+    Args:
+        work: The thread that runs the clone.
+        observer: A second connection, which is used to abort the clone.
+        connection: The id of the connection that runs the clone.
+
+    Raises:
+        RefusedError: The disk is almost full, or the clone takes too long.
     """
     began = last_sent = time.monotonic()
     while work.is_alive():

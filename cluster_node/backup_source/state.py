@@ -17,8 +17,14 @@ CLIENTS = """SELECT COUNT(*) FROM information_schema.processlist
 def state(engine: Engine, settings: Mapping[str, Any]) -> dict[str, Any]:
     """Return the role, the health and the position of this node.
 
-    fit: whether its data is as recent as the database promises (role doorbell). primary: whether others
-    replicate from it. clients: connections of applications. lineage: changes when the data files are replaced.
+    The result has the keys:
+        fit: Whether the node is up to date, so that its health check (role doorbell) allows reads.
+        primary: Whether other nodes replicate from this node.
+        clients: The number of connections of applications.
+        version: The version of the server.
+        position: The GTID position.
+        history: The GTID state, which also covers earlier primaries.
+        lineage: An id of the data files, which changes when they are replaced.
     """
     with connect() as server:
         return {

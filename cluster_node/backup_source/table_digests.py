@@ -1,4 +1,4 @@
-"""Digests of all tables at one position, which do not depend on the order of the rows."""
+"""Compute a digest of every table at one position. A digest does not depend on the order of the rows."""
 
 from collections.abc import Iterable, Iterator
 from typing import Any
@@ -18,9 +18,9 @@ OTHERS = """SELECT CONCAT(table_schema, '.', table_name) FROM information_schema
 
 
 def digests(engine: Engine) -> dict[str, Any]:
-    """Return the position, the digest of each table, and the tables without consistent reads.
+    """Return the position, the digest of each table, and the tables left out because they are not InnoDB.
 
-    {position, tables: {schema.table: {rows, digest, statement}}, left_out: [schema.table]}
+    The format is {position, tables: {schema.table: {rows, digest, statement}}, left_out: [schema.table]}.
     """
     with connect(SECONDS) as server:
         server.execute(engine.session)
@@ -36,7 +36,7 @@ def digests(engine: Engine) -> dict[str, Any]:
 
 
 def table_statements(engine: Engine, server: Server) -> Iterator[tuple[str, str]]:
-    """Yield the name of each table of applications, and the statement that returns its digest."""
+    """Yield the name of each application table, and the query that returns its digest."""
     for schema, table in (row.values() for row in server.rows(TABLES)):
         columns = [
             (str(name), str(kind)) for name, kind in map(dict.values, server.rows(engine.columns, schema, table))
@@ -45,10 +45,11 @@ def table_statements(engine: Engine, server: Server) -> Iterator[tuple[str, str]
 
 
 def statement(engine: Engine, schema: str, table: str, columns: Iterable[tuple[str, str]]) -> str:
-    """Return the statement for the number of rows, and for the XOR and the sum of 60 bits of the hash of each row.
+    """Return the query for a table's digest: the row count, and the XOR and the sum of a 60-bit hash per row.
 
-    XOR does not detect duplicate rows, and the sum does not detect exchanged ones. columns: names and types. Each
-    value is hashed alone, because text longer than max_allowed_packet becomes NULL.
+    Both are needed: XOR misses duplicate rows, and the sum misses exchanged ones. Each value is hashed separately,
+    because a concatenation longer than max_allowed_packet becomes NULL. `columns` has the name and type of each
+    column.
     """
     values = ", ".join(f"COALESCE({engine.hash.format(exact(*each))}, 'NULL')" for each in columns)
     hashed = engine.hash.format(f"CONCAT_WS('/', {values})")
@@ -67,6 +68,6 @@ def quoted(name: str) -> str:
 
 
 def digest(server: Server, sql: str) -> dict[str, Any]:
-    """Return the digest of a table, with the statement for the same table in a restored copy."""
+    """Return the digest of a table, and its query, which a restore test repeats on the restored copy."""
     count, xor, total = server.rows(sql)[0].values()
     return {"rows": int(count), "digest": f"{int(xor or 0):x}.{int(total or 0):x}", "statement": sql}

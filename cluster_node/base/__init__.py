@@ -1,1 +1,1 @@
-"""What programs of several roles use."""
+"""Code that the programs of several roles share."""

@@ -1,4 +1,4 @@
-"""Other programs that are run on the node."""
+"""Run other programs on the node."""
 
 import subprocess
 from typing import Any
@@ -17,12 +17,12 @@ def run(*words: str, stdin: str = "") -> str:
 
 
 def systemctl(*words: str) -> subprocess.CompletedProcess[str]:
-    """Run systemctl and return its exit code and output. It may fail: `is-active` does for a stopped unit."""
+    """Run systemctl and return its exit code and output. A non-zero code, as from `is-active`, is no error."""
     return subprocess.run(["systemctl", *words], capture_output=True, text=True, errors="replace", check=False)
 
 
 def output(*words: str, seconds: float | None = None) -> str:
-    """Return the standard output of a program; empty if it is missing, or not finished after so many seconds."""
+    """Return the standard output of a program, or "" if the program is missing or runs longer than `seconds`."""
     try:
         done = subprocess.run(
             words, capture_output=True, text=True, errors="replace", timeout=seconds, check=False

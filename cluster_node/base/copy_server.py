@@ -1,4 +1,4 @@
-"""An HTTPS server that sends data to backup nodes only. Both sides show certificates of the cluster."""
+"""An HTTPS server that sends data only to backup nodes. Both sides present certificates of the cluster."""
 
 import json
 import ssl
@@ -14,11 +14,11 @@ HANDSHAKE_SECONDS = 10
 
 
 class Request(BaseHTTPRequestHandler):
-    """One request. Programs implement `answer`. settings: the content of the settings file."""
+    """The handler of one request. Subclasses implement `answer`. `settings` holds the program's settings file."""
 
     protocol_version, sys_version = "HTTP/1.1", ""
     timeout = 300  # seconds without data from or to the client
-    disable_nagle_algorithm = True  # the length of each chunk is sent separately
+    disable_nagle_algorithm = True  # otherwise the small write with the length of each chunk would be delayed
     settings: Mapping[str, Any] = {}
 
     def answer(self, path: str, parameters: Mapping[str, str]) -> None:
@@ -40,7 +40,7 @@ class Request(BaseHTTPRequestHandler):
             self.answer(url.path, dict(urllib.parse.parse_qsl(url.query)))
 
     def send_stream(self, chunks: Iterable[bytes | memoryview], is_complete: Callable[[], bool]) -> None:
-        """Send a stream of unknown length. The end mark is missing if the data is incomplete."""
+        """Send a chunked response. If the data is incomplete, omit the final chunk, so that the client notices."""
         self.send_response(200)
         self.send_header("Content-Type", "application/octet-stream")
         self.send_header("Transfer-Encoding", "chunked")
@@ -89,7 +89,7 @@ def tls_context(settings: Mapping[str, Any]) -> ssl.SSLContext:
 
 
 def serve(settings_path: str, handler: type[Request]) -> None:
-    """Answer requests until the process ends. handler: the class that answers them."""
+    """Answer requests with the class `handler` until the process ends."""
     settings = handler.settings = read_json(settings_path)
     server = CopyServer((settings["address"], settings["port"]), handler)
     server.socket = tls_context(settings).wrap_socket(

@@ -10,14 +10,14 @@ from typing import Any
 
 from cluster_node.base.errors import RefusedError
 
-# A node copies with the processor time that its other services leave, which can be little.
+# The time limits are long because a copy only gets the CPU time that the node's other services leave over.
 ANSWER_SECONDS, STREAM_SECONDS, COPY_SECONDS = 30.0, 600.0, 6 * 3600.0
 CHUNK = 1 << 20
-BUSY, RETRY_SECONDS = 409, 3.0  # the node sends a copy to another client
+BUSY, RETRY_SECONDS = 409, 3.0  # with this HTTP status, a node is busy sending a copy to another client
 
 
 class SourceError(RefusedError):
-    """A failed request. code: status of HTTP; 0 if the node did not answer."""
+    """A request failed. `code` is the HTTP status, or 0 if the node did not answer."""
 
     def __init__(self, reason: str, code: int = 0) -> None:
         super().__init__(reason)
@@ -25,7 +25,13 @@ class SourceError(RefusedError):
 
 
 class CopySource:
-    """One node. settings: port, certificate (a directory) and authority (a file). node: name and address."""
+    """A client for one node.
+
+    Args:
+        settings: The `port` of the service, the directory with this client's `certificate`, and the file with the
+            certificate `authority`.
+        node: The `name` and `address` of the node.
+    """
 
     def __init__(self, settings: Mapping[str, Any], node: Mapping[str, str]) -> None:
         self.settings, self.name, self.address = settings, node["name"], node["address"]
@@ -41,9 +47,9 @@ class CopySource:
     def stream(
         self, path: str, seconds: float = STREAM_SECONDS, **parameters: object
     ) -> Iterator[memoryview] | None:
-        """Return the chunks of a stream; None if there is nothing to send. seconds: how long to wait for data.
+        """Return the chunks of a stream, or None if the node has nothing to send.
 
-        Raises SourceError, also while the stream is read.
+        `seconds` is how long to wait for data. Raises SourceError, either now or while the stream is read.
         """
         answer = self.request(path, seconds, parameters)
         return None if answer.getheader("Content-Type") == "application/json" else self.chunks(answer)
@@ -67,7 +73,7 @@ class CopySource:
             return ""
 
     def chunks(self, answer: http.client.HTTPResponse) -> Iterator[memoryview]:
-        """Yield the chunks of an answer. Each one overwrites the previous one."""
+        """Yield the chunks of a response. They share one buffer, so each chunk overwrites the previous one."""
         buffer = memoryview(bytearray(CHUNK))
         try:
             while count := answer.readinto(buffer):

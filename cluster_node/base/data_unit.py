@@ -9,13 +9,13 @@ from cluster_node.base.commands import output, run, systemctl
 from cluster_node.base.errors import RefusedError
 from cluster_node.base.waiting import wait_for
 
-RESTARTS = 5  # automatic restarts until a start has failed
+RESTARTS = 5  # after this many automatic restarts, a start counts as failed
 
 
 def start(unit: str) -> None:
-    """Start a server, also at boot, without waiting: some answer only when other nodes have started."""
+    """Enable and start a server without waiting, because some servers answer only once other nodes are up."""
     systemctl("reset-failed", unit)
-    systemctl("unmask", unit)  # role backup masks servers that it only runs for tests
+    systemctl("unmask", unit)  # role backup masks the servers that it installs only for restore tests
     run("systemctl", "enable", unit)
     run("systemctl", "start", "--no-block", unit)
 
@@ -24,7 +24,7 @@ def refuse_if_stopped(unit: str) -> None:
     """Raise RefusedError with the last log lines if a server has stopped, or stops again and again."""
     lines = systemctl("show", "-p", "ActiveState,Job,NRestarts", unit).stdout.splitlines()
     properties = dict(line.split("=", 1) for line in lines)
-    waits = properties["Job"] not in ("", "0")  # for its start
+    waits = properties["Job"] not in ("", "0")  # systemd has queued a job for the unit, such as its start
     if not waits and (
         properties["ActiveState"] in ("inactive", "failed") or int(properties["NRestarts"]) >= RESTARTS
     ):
@@ -32,9 +32,15 @@ def refuse_if_stopped(unit: str) -> None:
 
 
 def wait_until_votes(unit: str, votes: Callable[[], bool], seconds: float, failure: str) -> None:
-    """Wait until a member of a group has a majority. Raises RefusedError with its last log lines.
+    """Wait until this node is a voting member of a group that has a quorum.
 
-    failure: what is wrong if it has none after so many seconds.
+    Args:
+        votes: A function that returns whether that is the case.
+        seconds: The time limit.
+        failure: The error message for a timeout. The last lines of the unit's log are appended.
+
+    Raises:
+        RefusedError: The time limit passed, or the server stopped.
     """
 
     def checked() -> bool:
@@ -58,9 +64,12 @@ def set_aside(unit: str, data: Path) -> str:
 
 
 def retire(unit: str, data: Path, *others: str, stopped: bool) -> None:
-    """Remove a server from this node, but rename its data instead of deleting it.
+    """Take a server on this node out of service. Its data is renamed, not deleted.
 
-    others: units that stop, too. stopped: whether systemd is stopping the server, and waits for this program.
+    Args:
+        others: Further units to stop and disable.
+        stopped: Whether systemd is already stopping the server and waits for this program. The program must then
+            not stop the unit itself.
     """
     if others:
         systemctl("disable", "--now", *others)

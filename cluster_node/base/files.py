@@ -13,9 +13,11 @@ def read_json(path: str | Path) -> Any:
 
 
 def write_atomically(path: str | Path, text: str, mode: int = 0o644, *, durable: bool = True) -> None:
-    """Replace a file at once, so that no reader sees a part of it.
+    """Replace a file atomically, so that no reader sees it half written.
 
-    mode: access rights of the new file, whatever the umask is. durable: wait until the content survives a crash.
+    Args:
+        mode: The permissions of the new file. The umask does not apply.
+        durable: Whether to flush the content to disk, so that it survives a crash.
     """
     draft = f"{path}.new"
     with open(draft, "w", encoding="utf-8") as file:

@@ -11,10 +11,11 @@ from cluster_node.base.errors import BusyError
 
 @contextmanager
 def held(path: str | Path, *, shared: bool = False, wait: bool = True) -> Iterator[None]:
-    """Hold the lock of a file, which is created if it is missing. It ends with the process at the latest.
+    """Hold a lock on a file, which is created if it is missing. The lock is also released if the process dies.
 
-    shared: other processes may hold the lock in the same way. wait: until others release it; otherwise raise
-    BusyError.
+    Args:
+        shared: Whether to take a shared lock, which several processes can hold at once.
+        wait: Whether to wait if another process holds the lock. If false, BusyError is raised instead.
     """
     os.makedirs(os.path.dirname(path) or ".", exist_ok=True)
     with open(path, "a", encoding="utf-8") as file:

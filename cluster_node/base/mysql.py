@@ -11,10 +11,11 @@ CONNECT_SECONDS = 3
 
 
 class Server:
-    """A connection over a server's socket. Its methods raise pymysql.MySQLError.
+    """A connection over a server's Unix socket. Its methods raise pymysql.MySQLError.
 
-    account: account of the system that this process runs as; the server accepts it without a password.
-    seconds: how long a statement may take.
+    Args:
+        account: The system account that this process runs as. The server accepts it without a password.
+        seconds: The time limit for each statement.
     """
 
     def __init__(self, socket: str = SOCKET, *, account: str = "root", seconds: float = 60) -> None:
@@ -36,7 +37,10 @@ class Server:
         self.connection.close()
 
     def rows(self, sql: str, *values: object) -> list[dict[str, Any]]:
-        """Return the rows of a statement, each by column name. values: for the placeholders %s."""
+        """Return the rows of a statement, each as a dictionary by column name.
+
+        `values` fill the placeholders %s.
+        """
         with self.connection.cursor() as cursor:
             cursor.execute(sql, values or None)
             return list(cursor.fetchall())

@@ -1,4 +1,4 @@
-"""Write metrics again and again to a file that node_exporter reads."""
+"""Periodically write metrics to a file that node_exporter reads."""
 
 import time
 from collections.abc import Callable
@@ -7,7 +7,7 @@ from cluster_node.base.files import write_atomically
 
 
 def report(path: str, seconds: int, text: Callable[[], str]) -> None:
-    """Write the metrics at this interval. text: returns them in the text format of Prometheus."""
+    """Write the result of `text` (metrics in Prometheus's text format) to a file at an interval of `seconds`."""
     while True:
         write_atomically(path, text(), durable=False)
         time.sleep(seconds)

@@ -11,10 +11,14 @@ from cluster_node.base.errors import RefusedError
 def execute(
     usage: str | None, steps: Mapping[str, Callable[..., Any]], server_error: type[Exception] = RefusedError
 ) -> None:
-    """Execute the step in the arguments of this process, with the remaining arguments.
+    """Execute the step that the first command-line argument names, and pass it the remaining arguments.
 
-    usage: printed if there is no such step. server_error: what the client of a database raises; its last argument
-    is the reason. Exits with code 1 and the reason if the step fails.
+    If the step fails, the process prints the reason and exits with code 1.
+
+    Args:
+        usage: The text to print if there is no such step.
+        steps: The function of each step, by name.
+        server_error: The exception class of the database client. Its last argument is printed as the reason.
     """
     if len(sys.argv) < 2 or sys.argv[1] not in steps:
         sys.exit(usage)

@@ -9,15 +9,18 @@ from cluster_node.base.commands import stop
 from cluster_node.base.errors import RefusedError
 
 T = TypeVar("T")
-STOP_SECONDS = 60.0  # until a server that did not start is killed
+STOP_SECONDS = 60.0  # how long a server that failed to start gets to stop before it is killed
 
 
 def wait_for(
     condition: Callable[[], T | None], seconds: float, failure: str | Callable[[], str], period: float = 0.2
 ) -> T:
-    """Wait until a condition is true, and return its result. Raises RefusedError after so many seconds.
+    """Wait until a condition is true, and return its result.
 
-    failure: the text of the error, or a function for it. period: seconds between two checks.
+    Args:
+        seconds: The time limit, after which RefusedError is raised.
+        failure: The message of that error, or a function that returns the message.
+        period: The seconds between two checks.
     """
     deadline = time.monotonic() + seconds
     while not (result := condition()):
@@ -32,7 +35,7 @@ def wait_for_start(
 ) -> T:
     """Wait until a new server answers, and return the result of `connect`.
 
-    Raises RefusedError if it ends, or does not answer after so many seconds. Then it is stopped.
+    If the server exits, or does not answer within `seconds`, stop it and raise RefusedError.
     """
 
     def answer() -> T | None:

@@ -1,1 +1,5 @@
-"""Programs beside a database server: one reports whether it accepts reads and writes, one handles a full disk."""
+"""Programs that run next to a database server (role doorbell).
+
+The "doorbell" is an HTTP health check that reports whether the server accepts reads and writes. A second program
+handles a full disk.
+"""

@@ -1,12 +1,12 @@
 """Stop a database server that hangs because its disk is full, and start it again when there is free space.
 
-Without free space, a server waits in the middle of a commit. All nodes of a Galera cluster apply writes in one
-order, so they wait as well. A MySQL group keeps the server as its primary. If the server is stopped, the others
-continue. This is for modes in which the remaining nodes elect a primary.
+Without free space, a server blocks in the middle of a commit. In Galera, that blocks all nodes, because they apply
+writes in the same order. A MySQL group keeps the blocked server as its primary. In both cases, the other nodes
+continue once the server is stopped. This program is only for modes in which those nodes elect a new primary.
 
 Usage: room ENGINE/MODE MARK
 
-MARK: a file that exists while the server is stopped for this reason.
+MARK is the path of a file that exists while the server is stopped because of a full disk.
 """
 
 import os
@@ -21,14 +21,14 @@ import pymysql
 SOCKET, DATA = "/run/mysqld/mysqld.sock", "/var/lib/mysql"
 INTERVAL = 1.0  # seconds between two checks
 FULL_BYTES = 2**20  # the disk counts as full with less free space
-START_BYTES = 64 * 2**20  # needed to start the server and to receive missed writes
-MAX_STALL = 3.0  # seconds
+START_BYTES = 64 * 2**20  # free space needed to start the server and to receive the missed writes
+MAX_STALL = 3.0  # seconds without a commit after which the server counts as blocked
 
 Progress = tuple[str, int]  # the last commit, and the number of writes that wait to be applied
 
 
 def main() -> None:
-    """Check the server again and again."""
+    """Check the server in an endless loop."""
     mode, mark = sys.argv[1:]
     server, stall = Server(*MODES[mode]), Stall()
     while True:
@@ -61,7 +61,7 @@ MODES = {"mariadb/galera": ("mariadb", galera), "mysql/group_replication": ("mys
 
 
 class Stall:
-    """Detects a server that commits nothing although writes wait. since: when the last progress was seen."""
+    """Detects a server that commits nothing although writes wait. `since` is the time of its last progress."""
 
     def __init__(self) -> None:
         self.position, self.since = "", 0.0
@@ -74,7 +74,7 @@ class Stall:
 
 
 class Server:
-    """The server over one connection that stays open, because waiting clients may use all others."""
+    """The database server. One connection stays open, because blocked clients may use up all connections."""
 
     def __init__(self, unit: str, query: Callable[[Any], Progress]) -> None:
         self.unit, self.query = unit, query
@@ -119,7 +119,7 @@ def free_bytes() -> int:
 
 
 def check(server: Server, mark: str, stall: Stall, now: float) -> str:
-    """Stop or start the server if necessary. Return a message about it, or an empty text."""
+    """Stop or start the server if necessary. Return a message about the action, or "" if there was none."""
     free = free_bytes()
     progress = server.progress(full=free < FULL_BYTES)
     if free >= START_BYTES and os.path.exists(mark):

@@ -1,4 +1,4 @@
-"""Nodes of a Galera cluster (Galera's documentation, "Galera status variables")."""
+"""Health check for nodes of a Galera cluster (Galera's documentation, "Galera status variables")."""
 
 from typing import Any
 
@@ -9,7 +9,7 @@ STATUS = """SELECT variable_name, variable_value FROM information_schema.global_
     UNION SELECT 'read_only', @@read_only"""
 READY = {"wsrep_cluster_status": "Primary", "wsrep_ready": "ON"}
 DONOR, SYNCED = "2", "4"  # wsrep_local_state
-MAX_QUEUE = 100  # write sets to apply; Galera slows down writes by this number, too
+MAX_QUEUE = 100  # write sets waiting to be applied; Galera's flow control uses the same limit
 
 
 class Galera(Mode):
@@ -24,6 +24,6 @@ class Galera(Mode):
         ready = READY.items() <= state.items() and state["wsrep_local_state"] in (SYNCED, DONOR)
         return ready and state["read_only"] == "0"
 
-    def accepts_reads(self, state: State, max_lag: float) -> bool:  # noqa: ARG002 - the queue counts
+    def accepts_reads(self, state: State, max_lag: float) -> bool:  # noqa: ARG002 - uses the queue
         ready = READY.items() <= state.items() and state["wsrep_local_state"] == SYNCED
         return ready and int(state["wsrep_local_recv_queue"]) <= MAX_QUEUE

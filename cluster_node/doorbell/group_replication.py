@@ -1,4 +1,4 @@
-"""Members of a MySQL group (MySQL's manual, "The replication_group_members Table")."""
+"""Health check for members of a MySQL group (MySQL's manual, "The replication_group_members Table")."""
 
 from typing import Any
 
@@ -7,7 +7,7 @@ from cluster_node.mysql.group import OFFLINE, ONLINE, PRIMARY, UNREACHABLE, has_
 
 MEMBERS = """SELECT member_id = @@server_uuid, member_state, member_role
     FROM performance_schema.replication_group_members"""
-# The age of the oldest transaction that is being applied, by the clock of the node that committed it first.
+# The third column is the lag: the age of the oldest transaction being applied, measured from its original commit.
 SELF = """SELECT @@super_read_only, @@offline_mode, (SELECT COALESCE(MAX(GREATEST(0, TIMESTAMPDIFF(MICROSECOND,
     applying_transaction_original_commit_timestamp, NOW(6)))), 0) / 1000000
     FROM performance_schema.replication_applier_status_by_worker

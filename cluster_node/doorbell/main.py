@@ -22,7 +22,7 @@ MODES: dict[str, type[Mode]] = {
     "mariadb/replication": Replication,
     "mysql/replication": MySQLReplication,
 }
-MIN_FREE_DISK_BYTES = 64 * 2**20  # free disk space that the server needs for a clean stop
+MIN_FREE_DISK_BYTES = 64 * 2**20  # the server needs this much free space to shut down cleanly
 
 
 def main() -> None:
@@ -35,13 +35,13 @@ def main() -> None:
 
 
 def accepts(mode: Mode, path: str, state: State, max_lag: float) -> bool:
-    """Return whether a server in this state accepts reads or writes. state: empty if it does not answer."""
+    """Return whether the server accepts what `path` asks about. An empty state means that it did not answer."""
     if not state:
         return False
     if path == "/read":
         return mode.accepts_reads(state, max_lag)
-    # Refuse writes if the disk is almost full, so that another node takes them, and shortly before a switchover,
-    # so that balancers hold new connections back.
+    # Refuse writes if the disk is almost full, so that another node takes over. Also refuse them shortly before a
+    # switchover, so that balancers queue new connections.
     ready = int(state["free_bytes"]) >= MIN_FREE_DISK_BYTES and state.get("leaving") != "1"
     return path == "/write" and ready and mode.accepts_writes(state)
 

@@ -1,4 +1,4 @@
-"""What the program knows about each kind of database."""
+"""The interface that the health check needs for each replication mode."""
 
 from abc import ABC, abstractmethod
 from typing import Any
@@ -7,11 +7,11 @@ State = dict[str, str]  # what a server reports, by lower-case names
 
 
 class Mode(ABC):
-    """How the nodes of a database replicate."""
+    """The health rules of one replication mode."""
 
     @abstractmethod
     def state(self, cursor: Any) -> State:
-        """Return what the server reports. cursor: of pymysql."""
+        """Query the server through a pymysql cursor, and return its state."""
 
     @abstractmethod
     def accepts_writes(self, state: State) -> bool:
@@ -19,4 +19,4 @@ class Mode(ABC):
 
     @abstractmethod
     def accepts_reads(self, state: State, max_lag: float) -> bool:
-        """Return whether the data is recent enough for reads. max_lag: seconds."""
+        """Return whether the data is recent enough for reads. `max_lag` is the limit in seconds."""

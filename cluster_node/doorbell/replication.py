@@ -1,4 +1,4 @@
-"""A primary with semi-synchronous replicas, of MariaDB and of MySQL."""
+"""Health check for a MariaDB or MySQL primary and its semi-synchronous replicas."""
 
 import os
 import time
@@ -6,11 +6,18 @@ from typing import Any
 
 from cluster_node.doorbell.mode import Mode, State
 
-MAX_ALONE = 10.0  # seconds without an acknowledgement, after which the replicas may have another primary
+MAX_ALONE = 10.0  # seconds without any replica, after which the replicas may have another primary
 
 
 class Replication(Mode):
-    """A server of MariaDB. last_replica: when a replica was connected last; 0 before the first check."""
+    """A MariaDB server.
+
+    Attributes:
+        fence: The file whose existence shows that the server is fenced.
+        replicas: The status variable that counts the connected replicas.
+        status: The query for the server's state.
+        last_replica: When a replica was last seen connected, by time.monotonic(). It is 0 before the first check.
+    """
 
     fence = "/etc/mysql/mariadb.conf.d/99-fenced.cnf"
     replicas = "rpl_semi_sync_master_clients"
@@ -27,7 +34,7 @@ class Replication(Mode):
         return {**state, "fenced": fenced, "alone_seconds": f"{self.seconds_alone(state):.0f}"}
 
     def source(self, cursor: Any) -> State:
-        """Return the state of replication: io and sql, empty for a primary, and lag in seconds."""
+        """Return the state of the threads `io` and `sql`, and the `lag` in seconds. All are "" on a primary."""
         cursor.execute("SHOW SLAVE STATUS")
         row, names = cursor.fetchone(), [each[0] for each in cursor.description]
         source = dict(zip(names, row, strict=True)) if row else {}
@@ -35,7 +42,7 @@ class Replication(Mode):
         return {name: str(source.get(column, "")) for name, column in columns.items()}
 
     def seconds_alone(self, state: State) -> float:
-        """Return how long no replica has been connected to a primary."""
+        """Return for how many seconds this primary has had no connected replica."""
         now = time.monotonic()
         if state.get(self.replicas, "0") != "0" or state["read_only"] != "0" or not self.last_replica:
             self.last_replica = now
@@ -70,7 +77,7 @@ class MySQLReplication(Replication):
         JOIN performance_schema.replication_applier_status applied USING (channel_name)"""
 
     def source(self, cursor: Any) -> State:
-        """Return the state of replication in the words of MariaDB."""
+        """Return the state of replication, translated to the values that MariaDB uses."""
         cursor.execute(self.channel)
         row = cursor.fetchone()
         if row is None:

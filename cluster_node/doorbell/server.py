@@ -11,20 +11,21 @@ from cluster_node.doorbell.mode import Mode, State
 
 SOCKET, ACCOUNT = "/run/mysqld/mysqld.sock", "cluster-doorbell"
 DATA = "/var/lib/mysql"
-# `cluster switchover` writes this file before it closes a primary. It expires, in case the switchover is killed.
+# `cluster switchover` writes this file before it stops writes on a primary. The file is ignored after
+# LEAVING_SECONDS, in case the switchover was killed.
 LEAVING, LEAVING_SECONDS = "/run/cluster-leaving", 10
-SECONDS = 0.8  # balancers wait a little longer
+SECONDS = 0.8  # time limit of a query; balancers wait slightly longer for the health check
 
 
 class Server:
-    """The server over one connection, which is opened again after an error."""
+    """The database server. One connection stays open, and is reopened after an error."""
 
     def __init__(self, mode: Mode) -> None:
         self.mode, self.lock = mode, threading.Lock()
         self.connection: Any = None
 
     def state(self) -> State:
-        """Return what the server reports, with the free space; empty if it does not answer."""
+        """Return the server's state with the free disk space, or an empty dictionary if it does not answer."""
         with self.lock:
             try:
                 self.connection = self.connection or connect()

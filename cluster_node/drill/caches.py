@@ -1,4 +1,4 @@
-"""Clients of caches: each writes new keys, which expire, and reports those that a replica has confirmed."""
+"""Drill clients for caches. They write new keys with an expiry time, and report the result of every write."""
 
 import itertools
 import os
@@ -13,13 +13,13 @@ from typing import Any
 
 from cluster_node.base.errors import RefusedError
 from cluster_node.drill.verdict import LOST, OK, REFUSED, SPAN, UNKNOWN
-from cluster_node.drill.web import Tell
+from cluster_node.drill.web import Report
 from cluster_node.redis.connection import Client, Connection, Login
 
 WRITERS = 4
 PAUSE, BACK_OFF, SECONDS = 0.05, 0.1, 1.0
-CHECK_SECONDS = 20.0  # in which a server must answer at the end
-AT_ONCE = 500  # keys in one command
+CHECK_SECONDS = 20.0  # how long the final check for lost keys waits for a primary
+AT_ONCE = 500  # number of keys per command
 EXPIRY_SECONDS = 900  # nothing is left of a drill after this time
 
 
@@ -28,7 +28,7 @@ class EndedError(Exception):
 
 
 def key(number: int, run: str) -> str:
-    """Return the key of a number. run: separates the keys of drills."""
+    """Return the key for a write number. `run` is a random id that keeps the keys of different drills apart."""
     return f"cluster_drill:{run}:{number}"
 
 
@@ -48,20 +48,26 @@ def remove(connection: Client, run: str, numbers: Collection[int]) -> None:
 
 
 def parts(numbers: Collection[int]) -> "Iterator[list[int]]":
-    """Yield the numbers in lists for one command."""
+    """Yield the numbers in batches of at most AT_ONCE."""
     ordered = sorted(numbers)
     return (ordered[start : start + AT_ONCE] for start in range(0, len(ordered), AT_ONCE))
 
 
 class CacheWriters:
-    """Writers to several caches, until the end of the block. Then they report lost keys, and delete the others.
+    """Writes to several caches until the end of the block, then reports lost keys and deletes the written ones.
 
-    Each cache has a name, addresses, a port, an account with its passwords, the root certificate to trust, and
-    the number of replicas that must confirm a write.
+    Each cache is described by the keys:
+        name: The name under which its results are reported.
+        addresses: The addresses to try in turn.
+        port: The port of the cache.
+        user: The account to log in with.
+        passwords: The passwords to try for that account.
+        root_certificate: The certificate to trust, as PEM text.
+        replicas: The number of replicas that must confirm a write.
     """
 
-    def __init__(self, caches: Sequence[Mapping[str, Any]], tell: Tell) -> None:
-        self.caches, self.tell, self.over = caches, tell, threading.Event()
+    def __init__(self, caches: Sequence[Mapping[str, Any]], report: Report) -> None:
+        self.caches, self.report, self.over = caches, report, threading.Event()
         self.run = secrets.token_hex(4)
         self.written: dict[str, list[int]] = {cache["name"]: [] for cache in caches}
         pairs = itertools.product(caches, range(WRITERS))
@@ -98,7 +104,7 @@ class CacheWriters:
 
     def _write_keys(self, cache: Mapping[str, Any], writer: int) -> None:
         numbers = itertools.count((writer + 1) * SPAN)
-        addresses = itertools.cycle(cache["addresses"])  # without a load balancer, only one takes writes
+        addresses = itertools.cycle(cache["addresses"])  # without a load balancer, only one address accepts writes
         while not self.over.is_set():
             try:
                 with self._connect(cache, next(addresses)) as connection:
@@ -107,24 +113,24 @@ class CacheWriters:
             except EndedError:
                 continue
             except (OSError, RefusedError) as error:
-                self.tell(cache["name"], REFUSED, next(numbers), " ".join(str(error).split())[:160])
+                self.report(cache["name"], REFUSED, next(numbers), " ".join(str(error).split())[:160])
                 self.over.wait(BACK_OFF)
 
     def _write(self, cache: Mapping[str, Any], connection: Connection, number: int) -> None:
-        """Write a key. Without an answer, or without enough replicas, nobody may rely on it."""
+        """Write a key. The result is UNKNOWN if there is no answer, or if too few replicas confirm the write."""
         replicas = cache["replicas"]
         try:
             connection.call("SET", key(number, self.run), "written", "EX", EXPIRY_SECONDS)
             confirmed = not replicas or connection.call("WAIT", replicas, int(SECONDS * 500)) >= replicas
-        except OSError as error:  # AnswerError is none: then the key was certainly not written
-            self.tell(cache["name"], UNKNOWN, number, str(error))
+        except OSError as error:  # does not catch AnswerError, after which the key was certainly not written
+            self.report(cache["name"], UNKNOWN, number, str(error))
             raise EndedError from error
         if confirmed:
             self.written[cache["name"]].append(number)
-        self.tell(cache["name"], OK if confirmed else UNKNOWN, number, "" if confirmed else "not replicated")
+        self.report(cache["name"], OK if confirmed else UNKNOWN, number, "" if confirmed else "not replicated")
 
     def _check(self, cache: Mapping[str, Any]) -> bool:
-        """Report each lost key, and delete the others. Return whether a server that takes writes answered."""
+        """Report each lost key, and delete the remaining keys. Return False if no primary answered."""
         numbers, end = self.written[cache["name"]], time.monotonic() + CHECK_SECONDS
         while numbers and time.monotonic() < end:
             for address in cache["addresses"]:
@@ -136,7 +142,7 @@ class CacheWriters:
                         found = find(connection, self.run, numbers)
                         remove(connection, self.run, found)
                         for number in sorted(set(numbers) - found):
-                            self.tell(cache["name"], LOST, number, "")
+                            self.report(cache["name"], LOST, number, "")
                         return True
             time.sleep(BACK_OFF)
         return not numbers

@@ -1,7 +1,8 @@
-"""Clients of all services of a cluster. They print the result of every request.
+"""Run the drill clients for all services of a cluster, and print the result of every request.
 
-The first line of standard input is a JSON object with the clients. They end with standard input, so none outlives
-the program that started them. Each line of output is a JSON array: client, time, kind, number, reason.
+The first line of standard input is a JSON object that lists the clients by kind. The clients stop when standard
+input closes, so none outlives the program that started them. Each line of output is a JSON array in the format
+[client, time, kind of result, number of the write, reason].
 """
 
 import json
@@ -13,7 +14,7 @@ from collections.abc import Mapping, Sequence
 from contextlib import AbstractContextManager, ExitStack, suppress
 from typing import Any
 
-from cluster_node.drill.web import Tell, WebClients
+from cluster_node.drill.web import Report, WebClients
 
 Request = Mapping[str, Any]
 
@@ -30,21 +31,21 @@ class Output:
             os.write(sys.stdout.fileno(), f"{line}\n".encode())
 
 
-def clients_of(kind: str, clients: Sequence[Mapping[str, Any]], tell: Tell) -> AbstractContextManager[object]:
-    """Return the clients of one kind. The driver of databases is loaded only if it is needed."""
+def clients_of(kind: str, clients: Sequence[Mapping[str, Any]], report: Report) -> AbstractContextManager[object]:
+    """Return the clients of one kind. Imports are local, so the database driver is loaded only if needed."""
     if kind == "database":
         from cluster_node.drill.rows import RowWriters
 
-        return RowWriters(clients, tell)
+        return RowWriters(clients, report)
     if kind == "cache":
         from cluster_node.drill.caches import CacheWriters
 
-        return CacheWriters(clients, tell)
+        return CacheWriters(clients, report)
     if kind == "log":
         from cluster_node.drill.records import RecordWriters
 
-        return RecordWriters(clients, tell)
-    return WebClients(clients, tell)
+        return RecordWriters(clients, report)
+    return WebClients(clients, report)
 
 
 def main() -> int:

@@ -1,4 +1,4 @@
-"""Database access of the ledger: connections, inserts with their outcome, and the rows of one node."""
+"""Database access for the write test in ledger.py: connect, insert a row, and read the rows of one node."""
 
 import re
 import ssl
@@ -11,12 +11,13 @@ import pymysql
 
 from cluster_node.drill.verdict import OK, REFUSED, UNKNOWN, Row
 
-PATIENCE = 2.0  # seconds to connect, write and read
+PATIENCE = 2.0  # time limit in seconds for connecting, writing and reading
 READ_PATIENCE = 30.0
 
-# Errors that a server reports before a commit starts or after a rollback. After all other errors, the row may be
-# committed: 1180 (Galera does not know), 3101 (a member left the group after it had sent the row), 1062 (a proxy
-# may have sent the row twice), and 1053, 1205, 1317, 1927 (connection ended from outside).
+# The errors that a server reports before a commit starts, or after a rollback. After any other error, the row may
+# have been committed. Examples are 1180 (Galera does not know the outcome), 3101 (a member left the group after it
+# had sent the row), 1062 (a proxy may have sent the row twice), and 1053, 1205, 1317 and 1927 (the connection was
+# ended from outside).
 SURELY_NOT_COMMITTED = frozenset(
     {
         1044,  # access denied to the schema
@@ -47,8 +48,13 @@ def connect(
 ) -> pymysql.Connection:
     """Return a connection with autocommit.
 
-    trust: checks the server's certificate for the address; None means no TLS. Timeouts are in seconds.
-    Raises pymysql.MySQLError, and ValueError or OSError for errors before the connection.
+    Args:
+        trust: The TLS context that checks the server's certificate against the address, or None for no TLS.
+        read_timeout: The time limit for an answer, in seconds.
+
+    Raises:
+        pymysql.MySQLError: The connection or the login failed.
+        ValueError, OSError: Something failed before the connection was attempted.
     """
     # mysql_native_password works, and caching_sha2_password works with TLS. Without TLS, it would need the package
     # cryptography. MariaDB's ed25519 would need PyNaCl, which is no dependency.
@@ -98,7 +104,7 @@ def read_rows(
 ) -> list[Row]:
     """Return all rows of one node, ordered by id.
 
-    before: a statement to run first, such as `SET SESSION wsrep_sync_wait = 1` for a node that may lag.
+    `before` is a statement to run first, for example `SET SESSION wsrep_sync_wait = 1` for a node that may lag.
     Raises pymysql.MySQLError.
     """
     connection = connect(host, port, user, password, schema, trusting(ca), READ_PATIENCE)
@@ -122,7 +128,13 @@ def short_text(error: Exception) -> str:
 
 @dataclass(frozen=True)
 class Outcome:
-    """The outcome of an insert. connection: for the next one, None after a failure; reason: empty on success."""
+    """The outcome of an insert.
+
+    Attributes:
+        kind: `ok`, `refused` or `unknown`.
+        reason: The error, or "" on success.
+        connection: The connection to use for the next insert, or None after a failure.
+    """
 
     kind: str
     reason: str = ""

@@ -1,4 +1,7 @@
-"""A full disk. The file that fills it has no name, so its space is free as soon as this process ends."""
+"""The fault "full disk".
+
+The file that fills the disk is unlinked, so its space is freed when this process ends.
+"""
 
 import os
 import tempfile
@@ -12,9 +15,9 @@ SMALLEST = 4096
 
 
 def fill(request: Mapping[str, Any]) -> "IO[bytes]":
-    """Fill the disk with the directory `path`, and return the file. It must stay open.
+    """Fill the disk that holds the directory request["path"], and return the filler file, which must stay open.
 
-    Raises RefusedError in a lab if the disk is that of the machine with all containers.
+    In a lab, raises RefusedError if that disk belongs to the machine that hosts the containers.
     """
     if request["lab"] and os.stat(request["path"]).st_dev == os.stat("/").st_dev:
         raise RefusedError(f"{request['path']} is on the disk of the machine that runs the lab")
@@ -24,7 +27,7 @@ def fill(request: Mapping[str, Any]) -> "IO[bytes]":
         try:
             free = os.statvfs(request["path"]).f_bavail
             os.posix_fallocate(file.fileno(), os.fstat(file.fileno()).st_size, size)
-            if not free:  # root may use the reserve, and others may not
+            if not free:  # only root's reserve is left, so the disk is full for all other accounts
                 break
         except OSError:
             size //= 2

@@ -1,9 +1,8 @@
-"""Cause a fault on this node, and end it in time.
+"""Cause a fault on this node, and end it after the requested time.
 
-It runs as the unit cluster-drill. systemd calls `end` when `begin` has ended, even if it was killed, and the unit
-has a time limit. So a fault ends without the control machine. No fault survives a restart of the node.
-
-`end` deletes this program and the request. If it fails, both stay, so that it can run again.
+This program runs as the unit cluster-drill, which has a time limit. systemd calls `end` when `begin` has exited,
+even if it was killed. A fault therefore ends without help from the control machine, and no fault survives a
+reboot. `end` deletes this program and the request. If `end` fails, both are kept, so that it can run again.
 """
 
 import json
@@ -21,8 +20,8 @@ from cluster_node.drill import disk, files, machine, packets
 
 FOLDER = "/run/cluster-drill"
 REQUEST = f"{FOLDER}/request.json"
-BEGUN = f"{FOLDER}/begun"  # has the time of its begin; the control machine waits for it
-REFUSED = "refused: "  # begins the message if this node cannot have the fault
+BEGUN = f"{FOLDER}/begun"  # holds the start time of the fault; the control machine waits for this file
+REFUSED = "refused: "  # prefix of the error message if the fault is not possible on this node
 Request = Mapping[str, Any]
 
 
@@ -45,13 +44,13 @@ def stop(request: Request) -> None:
 
 
 def start(request: Request) -> None:
-    """Start the units, also if systemd has given up on them. A database can need longer than this program has."""
+    """Start the units, even if systemd has given up on them. Do not wait, as a database can start slowly."""
     systemctl("reset-failed", *request["units"])
     run("systemctl", "start", "--no-block", *request["units"])
 
 
 def resume(request: Request) -> None:
-    """Continue frozen processes, of each unit on its own: one that has ended meanwhile cannot get a signal."""
+    """Resume frozen processes. Each unit is signalled separately, because that fails for one that has ended."""
     for unit in request["units"]:
         systemctl("kill", "--signal=CONT", unit)
 
@@ -60,9 +59,9 @@ FAULTS = {
     "freeze": Fault(signal("STOP"), resume),
     "kill": Fault(signal("KILL"), start),
     "stop": Fault(stop, start),
-    "cut": Fault(packets.cut, packets.mend),
-    "lose": Fault(packets.lose, packets.mend),
-    "delay": Fault(packets.delay, packets.hurry),
+    "cut": Fault(packets.cut, packets.remove_tables),
+    "lose": Fault(packets.lose, packets.remove_tables),
+    "delay": Fault(packets.delay, packets.remove_delay),
     "fill": Fault(disk.fill, disk.check_emptied),
     "replace": Fault(files.replace, files.put_back),
     "power": Fault(machine.cut_power, machine.stay_on),
@@ -73,7 +72,7 @@ FAULTS = {
 def begin(request: Request) -> None:
     """Cause the fault, and wait until its time is over."""
     began = time.time()
-    kept = FAULTS[request["fault"]].begin(request)  # a full disk is empty as soon as this value is deleted
+    kept = FAULTS[request["fault"]].begin(request)  # for a full disk, this reference keeps the filler file open
     with open(BEGUN + ".new", "w", encoding="utf-8") as file:
         file.write(str(began))
     os.rename(BEGUN + ".new", BEGUN)

@@ -1,4 +1,4 @@
-"""Files with other content. They are mounted over the real ones, which never change."""
+"""The fault "wrong file content". Substitute files are mounted over the real ones, which never change."""
 
 import os
 from collections.abc import Mapping
@@ -10,7 +10,12 @@ FOLDER = "/run/cluster-drill/files"
 
 
 def replace(request: Mapping[str, Any]) -> None:
-    """Replace files by others, and run a command. files: contents by path; then: the command as words."""
+    """Mount substitutes over files, then run a command.
+
+    The request has the keys:
+        files: The substitute content, by path.
+        then: The command to run afterwards, as a list of arguments.
+    """
     os.makedirs(FOLDER, mode=0o755, exist_ok=True)
     for number, (path, text) in enumerate(request["files"].items()):
         owner, draft = os.stat(path), f"{FOLDER}/{number}"
@@ -23,11 +28,12 @@ def replace(request: Mapping[str, Any]) -> None:
 
 
 def put_back(request: Mapping[str, Any]) -> None:
-    """Remove the other files, and restart the service with its own ones. Raises RefusedError if a file stays."""
+    """Unmount the substitute files, and restart the service. Raises RefusedError if an unmount fails."""
     for path in filter(is_replaced, request["files"]):
         run("umount", "--lazy", path)  # also if a program still reads it
     output("systemctl", "reset-failed", *request["units"])
-    run("systemctl", "restart", "--no-block", *request["units"])  # a database waits for its group
+    # Do not wait for the restart, because a database waits for its group.
+    run("systemctl", "restart", "--no-block", *request["units"])
 
 
 def is_replaced(path: str) -> bool:

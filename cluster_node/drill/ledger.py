@@ -1,6 +1,6 @@
-"""A client that proves whether a database loses writes. It writes unique rows and records every answer.
+"""A client that tests whether a database loses writes. It writes unique rows, and keeps a "ledger" of all answers.
 
-Each record of an acknowledged row is on the disk of this machine before the next row is sent.
+The record of an acknowledged row is flushed to this machine's disk before the next row is sent.
 """
 
 import itertools
@@ -34,17 +34,17 @@ __all__ = [
 ]
 
 BACK_OFF = 0.05  # seconds between a failure and the next attempt
-JOIN_SECONDS = 20.0  # longer than a writer needs that loses its connection during a login
+JOIN_SECONDS = 20.0  # time for writers to stop; enough even for one that loses its connection during a login
 
 
 def keep(file: BinaryIO, kind: str, number: int, moment: float, reason: str) -> None:
     """Append one line to the records of a writer. Unless the row was refused, the line is flushed to the disk.
 
-    moment: monotonic seconds. Raises OSError.
+    `moment` is the time of the answer, from time.monotonic(). Raises OSError.
     """
     line = f"{kind} {number} {moment:.6f} {reason}".rstrip().encode() + b"\n"
     if file.write(line) != len(line):
-        raise OSError(f"the account took only a part of: {line!r}")
+        raise OSError(f"the record was written only in part: {line!r}")
     if kind != REFUSED:
         os.fsync(file.fileno())
 
@@ -64,8 +64,14 @@ def accounts(folder: Path) -> list[Record]:
 class Ledger:
     """Writers that insert rows through one address and record every answer in `folder`.
 
-    ca: authority of the server's certificate, None for no TLS; seed: of the payloads; pause: seconds between the
-    rows of a writer; ended: monotonic second at which the last writer ended. Each id is used once.
+    Each row id is used only once.
+
+    Attributes:
+        ca: The file of the authority that signed the server's certificate, or None for no TLS.
+        writers: The number of concurrent writers.
+        seed: The seed from which the random row payloads are generated.
+        pause: The seconds that a writer waits between two rows.
+        ended: When the last writer ended, from time.monotonic(). It is None until then.
     """
 
     address: str
@@ -95,12 +101,12 @@ class Ledger:
         self.stop()
 
     def start(self) -> None:
-        """Start the writers. Raises FileExistsError if the directory has records, OSError without the CA."""
+        """Start the writers. Raises FileExistsError if `folder` has records, and OSError if `ca` is missing."""
         self._trust = trusting(self.ca)
         self._insert = f"INSERT INTO {named(self.table)} (id, writer, sequence, payload) VALUES (%s, %s, %s, %s)"
         self.folder.mkdir(parents=True, exist_ok=True)
         for writer in range(self.writers):
-            self._account(writer).touch(exist_ok=False)
+            self._record_file(writer).touch(exist_ok=False)
         self._threads = [threading.Thread(target=self._run, args=(n,), daemon=True) for n in range(self.writers)]
         for thread in self._threads:
             thread.start()
@@ -118,7 +124,7 @@ class Ledger:
             raise RuntimeError(f"a writer did not end within {JOIN_SECONDS:g} s; last: {self._last}")
         self.ended = self.ended or time.monotonic()
         if self._broken:
-            raise RuntimeError("a writer could not keep its account") from self._broken[0]
+            raise RuntimeError("a writer could not record its results") from self._broken[0]
 
     @property
     def acknowledged(self) -> int:
@@ -127,34 +133,36 @@ class Ledger:
             return self._count
 
     def wait_for(self, more: int, seconds: float) -> float:
-        """Wait until this many more rows are acknowledged, and return the seconds.
+        """Wait until `more` further rows are acknowledged, and return how many seconds that took.
 
-        Raises TimeoutError with the last failure.
+        After `seconds`, raises TimeoutError with the last failure of a writer.
         """
         began = time.monotonic()
         with self._changed:
             goal = self._count + more
             if not self._changed.wait_for(lambda: self._count >= goal, seconds):
                 came = more - goal + self._count
-                raise TimeoutError(f"{came} of {more} rows came within {seconds:g} s; last: {self._last}")
+                raise TimeoutError(
+                    f"{came} of {more} rows were acknowledged within {seconds:g} s; last failure: {self._last}"
+                )
         return time.monotonic() - began
 
     def run(self, seconds: float) -> None:
-        """Continue for some seconds."""
+        """Let the writers continue for the given number of seconds."""
         self._over.wait(seconds)
 
     def records(self) -> list[Record]:
         """Return the records on disk."""
         return accounts(self.folder)
 
-    def _account(self, writer: int) -> Path:
+    def _record_file(self, writer: int) -> Path:
         return self.folder / f"writer-{writer:03d}"
 
     def _run(self, writer: int) -> None:
         try:
-            with self._account(writer).open("ab", buffering=0) as file:
+            with self._record_file(writer).open("ab", buffering=0) as file:
                 self._write(writer, file)
-        except Exception as error:  # stop() raises it, because no one catches exceptions of a thread
+        except Exception as error:  # stop() raises it later, because an exception in a thread would be lost
             self._last = short_text(error)
             self._broken.append(error)
 
@@ -168,7 +176,7 @@ class Ledger:
             values = (number, writer, sequence, payload)
             outcome = attempt(outcome.connection, self._open, self._insert, values)
             keep(file, outcome.kind, number, time.monotonic(), outcome.reason)
-            self._tell(outcome, number)
+            self._report(outcome, number)
             self._over.wait(self.pause if outcome.kind == OK else BACK_OFF)
         if outcome.connection:
             with suppress(Exception):
@@ -177,7 +185,7 @@ class Ledger:
     def _open(self) -> pymysql.Connection:
         return connect(self.address, self.port, self.user, self.password, self.schema, self._trust)
 
-    def _tell(self, outcome: Outcome, _number: int) -> None:
+    def _report(self, outcome: Outcome, _number: int) -> None:
         with self._changed:
             self._count += outcome.kind == OK
             self._last = outcome.reason or self._last

@@ -1,7 +1,8 @@
 """Run a load generator in a directory with its files, and print its result.
 
-The first line of standard input is a JSON object: files (texts by name) and words (the command). The output is a
-JSON array: exit code (null without the program), output, errors. The program ends with standard input, so none
+The first line of standard input is a JSON object with `files` (contents by file name) and `words` (the command
+as a list of arguments). The output is a JSON array in the format [exit code, stdout, stderr]; the exit code is
+null if the load generator is not installed. The load generator is killed when standard input closes, so it never
 outlives the command that started it.
 """
 
@@ -14,12 +15,12 @@ import tempfile
 from collections.abc import Mapping, Sequence
 from pathlib import Path
 
-EVERY = 0.05  # seconds between two checks for the end
+EVERY = 0.05  # seconds between checks whether standard input has closed
 Result = tuple["int | None", str, str]
 
 
 def run(files: Mapping[str, str], words: Sequence[str], folder: Path) -> Result:
-    """Run a command in a private directory until it or standard input ends."""
+    """Run a command in a private directory until the command exits or standard input closes."""
     for name, text in files.items():
         (folder / name).write_text(text, encoding="utf-8")
     output, errors = folder / "output", folder / "errors"
@@ -36,7 +37,7 @@ def run(files: Mapping[str, str], words: Sequence[str], folder: Path) -> Result:
 
 
 def main() -> int:
-    """Run the command of standard input."""
+    """Run the command that standard input describes."""
     request = json.loads(sys.stdin.readline())
     with tempfile.TemporaryDirectory(prefix="cluster-drill-") as folder:  # only its owner can read it
         answer = json.dumps(run(request["files"], request["words"], Path(folder)))

@@ -1,4 +1,4 @@
-"""Faults of a whole machine: no power, and a wrong clock. A container would cause them on its host."""
+"""Faults of a whole machine: power loss and a wrong clock. Containers are refused, as their host would be hit."""
 
 import os
 import subprocess
@@ -9,14 +9,14 @@ from typing import Any
 from cluster_node.base.commands import systemctl
 from cluster_node.base.errors import RefusedError
 
-FIRST_NAMESPACE = "pid:[4026531836]"  # of a kernel: PROC_PID_INIT_INO in include/linux/proc_ns.h
-TRUE_TIME = "/run/cluster-drill/true-time"  # Unix time at which the machine booted, by its true clock
+FIRST_NAMESPACE = "pid:[4026531836]"  # a kernel's initial PID namespace (PROC_PID_INIT_INO in linux/proc_ns.h)
+TRUE_TIME = "/run/cluster-drill/true-time"  # holds the Unix time of the boot, according to the correct clock
 WRONG_SECONDS = 3600
 CLOCK = "chrony"
 
 
 def refuse_container() -> None:
-    """Raise RefusedError unless two signs say that this is no container."""
+    """Raise RefusedError if systemd-detect-virt or the PID namespace shows that this is a container."""
     detected = subprocess.run(["systemd-detect-virt", "--quiet", "--container"], check=False).returncode == 0
     if detected or os.readlink("/proc/self/ns/pid") != FIRST_NAMESPACE:
         raise RefusedError("a container shares the power and the clock of its machine")

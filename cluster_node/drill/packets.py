@@ -9,7 +9,7 @@ from cluster_node.base.errors import RefusedError
 
 TABLE = "cluster_drill"
 BEFORE_ALL = -300  # priority of the chains: before connection tracking and the firewall
-HOOKS = {"input": "saddr", "output": "daddr"}  # hook -> where the address of the other side is
+HOOKS = {"input": "saddr", "output": "daddr"}  # maps each hook to the field with the peer's address
 NETEM = "netem"
 ARP = """table arp {table} {{
  chain input {{
@@ -31,10 +31,15 @@ ANNOUNCEMENTS = """table netdev {table} {{
 
 
 def cut(request: Mapping[str, Any]) -> None:
-    """Drop packets. hooks: input, output or both; from: only those of these addresses; port: only to this port.
+    """Drop packets.
 
-    A node without network also does not announce its virtual IPs or answer for them (ARP). Otherwise, clients
-    would still find it.
+    If the whole network is cut, the node also stops announcing its virtual IPs and answering ARP requests for
+    them. Otherwise, clients would still be directed to it.
+
+    The request can have the keys:
+        hooks: The directions to cut: `input`, `output` or both.
+        from: If given, drop only packets exchanged with these addresses.
+        port: If given, drop only packets of this local TCP port.
     """
     apply(request, "drop")
     if not {"from", "port"} & set(request) and family(request["own"]) == "ip":
@@ -45,7 +50,7 @@ def cut(request: Mapping[str, Any]) -> None:
 
 
 def lose(request: Mapping[str, Any]) -> None:
-    """Drop a share of all packets in both directions. percent: the share."""
+    """Drop request["percent"] percent of all packets in both directions."""
     apply(request, f"numgen random mod 100 < {int(request['percent'])} drop")
 
 
@@ -79,12 +84,12 @@ def logins(request: Mapping[str, Any], hook: str) -> list[str]:
 
 
 def family(address: str) -> str:
-    """Return the word of nft for the version of an address."""
+    """Return the nftables keyword for the IP version of an address: "ip" or "ip6"."""
     return "ip6" if ":" in address else "ip"
 
 
-def mend(_request: Mapping[str, Any]) -> None:
-    """Remove the tables. They are missing if the fault did not begin. Raises RefusedError if one stays."""
+def remove_tables(_request: Mapping[str, Any]) -> None:
+    """Remove those nftables tables of the fault that exist. Raises RefusedError if one cannot be removed."""
     known = output("nft", "list", "tables").splitlines()
     for kind in ("inet", "arp", "netdev"):
         if f"table {kind} {TABLE}" in known:
@@ -92,7 +97,7 @@ def mend(_request: Mapping[str, Any]) -> None:
 
 
 def delay(request: Mapping[str, Any]) -> None:
-    """Delay all packets that the node sends. milliseconds: the delay.
+    """Delay all packets that the node sends by request["milliseconds"].
 
     Raises RefusedError if the kernel cannot do it.
     """
@@ -110,7 +115,7 @@ def links() -> list[str]:
     return sorted({row.split()[1] for row in rows} - {"lo"})
 
 
-def hurry(_request: Mapping[str, Any]) -> None:
+def remove_delay(_request: Mapping[str, Any]) -> None:
     """Remove the delay."""
     for link in links():
         if NETEM in output("tc", "qdisc", "show", "dev", link):

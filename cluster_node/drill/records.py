@@ -7,16 +7,19 @@ from types import TracebackType
 from typing import Any
 
 from cluster_node.drill.verdict import OK
-from cluster_node.drill.web import EVERY, Tell
+from cluster_node.drill.web import EVERY, Report
 
 JOIN_SECONDS = 2
 
 
 class RecordWriters:
-    """Clients that write records until the end of the block. Each has a name, and a mark for its records."""
+    """Clients that log records until the end of the block.
 
-    def __init__(self, clients: Sequence[Mapping[str, Any]], tell: Tell) -> None:
-        self.tell, self.over = tell, threading.Event()
+    Each has a `name`, and a `mark` that tags its records.
+    """
+
+    def __init__(self, clients: Sequence[Mapping[str, Any]], report: Report) -> None:
+        self.report, self.over = report, threading.Event()
         self.threads = [threading.Thread(target=self._write, args=(each,), daemon=True) for each in clients]
 
     def __enter__(self) -> "RecordWriters":
@@ -37,4 +40,4 @@ class RecordWriters:
         while not self.over.wait(EVERY):
             number += 1
             syslog.syslog(f"{client['mark']} {number}")
-            self.tell(client["name"], OK, number, "")
+            self.report(client["name"], OK, number, "")

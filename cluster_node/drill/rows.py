@@ -12,7 +12,7 @@ import pymysql
 
 from cluster_node.drill.database import Outcome, connect
 from cluster_node.drill.ledger import Ledger
-from cluster_node.drill.web import Tell
+from cluster_node.drill.web import Report
 
 WRITERS = 8
 PAUSE = 0.05  # seconds between two rows of a writer
@@ -20,10 +20,10 @@ TABLE = "ledger"
 
 
 class Reporting(Ledger):
-    """A ledger that also reports every answer. Each new connection goes to the next address."""
+    """A Ledger that also passes every answer to a callback. Each new connection goes to the next address."""
 
     name: str
-    tell: Tell
+    report: Report
     addresses: Sequence[str]
     turn: int = 0
 
@@ -32,19 +32,20 @@ class Reporting(Ledger):
         self.turn += 1
         return connect(address, self.port, self.user, self.password, self.schema, self._trust)
 
-    def _tell(self, outcome: Outcome, number: int) -> None:
-        super()._tell(outcome, number)
-        self.tell(self.name, outcome.kind, number, outcome.reason)
+    def _report(self, outcome: Outcome, number: int) -> None:
+        super()._report(outcome, number)
+        self.report(self.name, outcome.kind, number, outcome.reason)
 
 
 class RowWriters:
-    """The ledgers of several databases, until the end of the block.
+    """Writes rows to several databases until the end of the block.
 
-    Each has a name, addresses, a port, an account with its password, a schema, and the root certificate to trust.
+    Each database is described by the keys `name`, `addresses`, `port`, `user`, `password`, `schema` and
+    `root_certificate` (the certificate to trust, as PEM text).
     """
 
-    def __init__(self, databases: Sequence[Mapping[str, Any]], tell: Tell) -> None:
-        self.databases, self.tell, self.stack = databases, tell, ExitStack()
+    def __init__(self, databases: Sequence[Mapping[str, Any]], report: Report) -> None:
+        self.databases, self.report, self.stack = databases, report, ExitStack()
 
     def __enter__(self) -> "RowWriters":
         folder = Path(self.stack.enter_context(tempfile.TemporaryDirectory(prefix="cluster-drill-")))
@@ -64,7 +65,7 @@ class RowWriters:
                 table=TABLE,
                 pause=PAUSE,
             )
-            found.name, found.tell, found.addresses = database["name"], self.tell, database["addresses"]
+            found.name, found.report, found.addresses = database["name"], self.report, database["addresses"]
             self.stack.enter_context(found)
         return self
 

@@ -1,8 +1,10 @@
 """Print what this node does for clients, whenever it changes: virtual IPs, servers in use, and accepted writes.
 
-The first argument is a JSON object: addresses (virtual IPs), backends (names of haproxy), healthy (its names
-for the states of healthy servers), and write_check (the URL of the node's own health check for writes, empty
-without a database). It ends with standard input.
+The program ends when standard input closes. Its first argument is a JSON object with the keys:
+    addresses: The virtual IPs to watch.
+    backends: The names of the haproxy backends to watch.
+    healthy: The status values with which haproxy marks a healthy server.
+    write_check: The URL of this node's health check for writes, or "" if it has no database.
 """
 
 import csv
@@ -21,7 +23,7 @@ EVERY, ALIVE_SECONDS = 0.1, 1.0  # seconds between two samples, and between two 
 
 
 def held(addresses: Iterable[str]) -> "list[str]":
-    """Return the addresses that this node has. Both files are those of proc(5)."""
+    """Return those of the addresses that this node currently has, according to /proc/net/fib_trie."""
     with open("/proc/net/fib_trie", encoding="ascii") as file:
         lines = file.read().splitlines()
     own = {
@@ -71,10 +73,10 @@ def main() -> int:
     """Print the state until the end of standard input."""
     request = json.loads(sys.argv[1])
     last: dict[str, Any] | None = None
-    told = 0.0
+    printed_at = 0.0
     while not select.select([sys.stdin], [], [], EVERY)[0]:
         at, found = time.time(), state(request)
-        if found != last or at - told > ALIVE_SECONDS:
+        if found != last or at - printed_at > ALIVE_SECONDS:
             print(json.dumps([round(at, 3), found]), flush=True)
-            last, told = found, at
+            last, printed_at = found, at
     return 0

@@ -12,7 +12,13 @@ SPAN = 10**12  # the id of a row is (writer + 1) * SPAN + sequence
 
 
 class Record(NamedTuple):
-    """The outcome of one insert. kind: ok, unknown or refused; moment: of the answer, in monotonic seconds."""
+    """The outcome of one insert.
+
+    Attributes:
+        kind: `ok`, `unknown` or `refused`.
+        number: The id of the row.
+        moment: The time of the answer, from time.monotonic().
+    """
 
     kind: str
     number: int
@@ -34,10 +40,17 @@ Rows = Mapping[str, Iterable[Row]]  # by node
 class Verdict:
     """The result of a run. Ids are sorted, and nodes without findings are left out.
 
-    acknowledged, unknown, refused: number of inserts. lost: acknowledged ids that a node lacks. phantom: ids on a
-    node that were refused or never sent. duplicates: ids that a node has more than once. order: sentences.
-    differences: ids that some nodes lack. gap: longest time without an acknowledgement, in seconds. in_a_row:
-    largest number of consecutive failures of one writer.
+    Attributes:
+        acknowledged: The number of inserts that the database acknowledged.
+        unknown: The number of inserts that may or may not have been committed.
+        refused: The number of inserts that were certainly not committed.
+        lost: By node, the acknowledged ids that the node lacks.
+        phantom: By node, the ids that the node has although they were refused or never sent.
+        duplicates: By node, the ids that the node has more than once.
+        order: One message for each row that is out of order, or whose content differs between nodes.
+        differences: The ids that some nodes have and others lack.
+        gap: The longest time without an acknowledgement, in seconds.
+        in_a_row: The largest number of consecutive failures of one writer.
     """
 
     acknowledged: int
@@ -78,11 +91,11 @@ def distinct(by_node: Mapping[str, Iterable[int]]) -> int:
 def verdict(records: Iterable[Record], rows_by_node: Rows, ended: float | None = None) -> Verdict:
     """Compare the records of all writers with the rows of every node.
 
-    ended: the end of the run in monotonic seconds, by default that of the last record.
-    Raises ValueError without a node.
+    `ended` is the end of the run, from time.monotonic(). It defaults to the time of the last record.
+    Raises ValueError if `rows_by_node` is empty.
     """
     if not rows_by_node:
-        raise ValueError("no node was read, so nothing can be said")
+        raise ValueError("there are no rows to compare, because no node was read")
     records, rows = list(records), {node: list(rows) for node, rows in rows_by_node.items()}
     ids = {kind: {each.number for each in records if each.kind == kind} for kind in (OK, UNKNOWN, REFUSED)}
     kinds = Counter(each.kind for each in records)
@@ -92,9 +105,9 @@ def verdict(records: Iterable[Record], rows_by_node: Rows, ended: float | None =
         acknowledged=kinds[OK],
         unknown=kinds[UNKNOWN],
         refused=kinds[REFUSED],
-        lost=told_by({node: ids[OK] - numbers for node, numbers in have.items()}),
-        phantom=told_by({node: numbers - ids[OK] - ids[UNKNOWN] for node, numbers in have.items()}),
-        duplicates=told_by({node: repeated(found) for node, found in rows.items()}),
+        lost=non_empty({node: ids[OK] - numbers for node, numbers in have.items()}),
+        phantom=non_empty({node: numbers - ids[OK] - ids[UNKNOWN] for node, numbers in have.items()}),
+        duplicates=non_empty({node: repeated(found) for node, found in rows.items()}),
         order=(*disorder(ids[OK], rows), *disagreements(rows)),
         differences=tuple(sorted(number for number, nodes in holders.items() if nodes < len(have))),
         gap=longest_gap(records, ended),
@@ -102,18 +115,18 @@ def verdict(records: Iterable[Record], rows_by_node: Rows, ended: float | None =
     )
 
 
-def told_by(ids: Mapping[str, Iterable[int]]) -> dict[str, tuple[int, ...]]:
-    """Return the sorted ids of nodes that have any."""
+def non_empty(ids: Mapping[str, Iterable[int]]) -> dict[str, tuple[int, ...]]:
+    """Return the sorted ids by node, leaving out nodes that have none."""
     return {node: tuple(sorted(found)) for node, found in ids.items() if found}
 
 
 def repeated(rows: Iterable[Row]) -> list[int]:
-    """Return the ids of several rows."""
+    """Return the ids that occur in more than one row."""
     return [number for number, count in Counter(row.number for row in rows).items() if count > 1]
 
 
 def disorder(acknowledged: set[int], rows_by_node: Rows) -> Iterator[str]:
-    """Yield the rows of a writer that have a higher id but no higher sequence than an earlier row."""
+    """Yield a message for each row with a higher id but no higher sequence than its writer's previous row."""
     for node, rows in rows_by_node.items():
         last: dict[int, Row] = {}
         for row in sorted({row for row in rows if row.number in acknowledged}):
@@ -124,7 +137,7 @@ def disorder(acknowledged: set[int], rows_by_node: Rows) -> Iterator[str]:
 
 
 def disagreements(rows_by_node: Rows) -> Iterator[str]:
-    """Yield rows with the same id and different content, on one node or on two."""
+    """Yield a message for rows with the same id and different content, on one node or on two."""
     first: dict[int, tuple[str, Row]] = {}
     for node, rows in rows_by_node.items():
         for row in rows:
@@ -162,7 +175,7 @@ def failures_in_a_row(records: Iterable[Record]) -> int:
 
 
 def table(results: Iterable[tuple[str, str, Verdict]]) -> str:
-    """Return lines of text for results of (mode, fault, verdict)."""
+    """Format (mode, fault, verdict) tuples as a text table."""
     cells = [("mode", "fault", "gap", "lost", "verdict")] + [
         (mode, fault, f"{found.gap:.2f} s", str(distinct(found.lost)), found.summary)
         for mode, fault, found in results

@@ -1,4 +1,4 @@
-"""Clients of frontends: each sends a request over a new connection every 50 ms, also while others wait."""
+"""Drill clients for frontends. Each opens a new connection every 50 ms, even while earlier requests wait."""
 
 import asyncio
 import ssl
@@ -11,19 +11,20 @@ from cluster_node.drill.verdict import OK, REFUSED
 
 EVERY = 0.05  # seconds between the starts of two requests, so an outage is measured to 50 ms
 PATIENCE = 2.0  # seconds after which a request has failed
-QUIET = 0.1  # seconds for which a TCP connection without data must stay open: balancers close it without a server
-Tell = Callable[[str, str, int, str], None]
+# Seconds for which a silent TCP connection must stay open. A balancer without a backend server closes it sooner.
+QUIET = 0.1
+Report = Callable[[str, str, int, str], None]  # takes the client's name, the kind of result, a number and a reason
 
 
 class WebClients:
     """Clients that run in a thread until the end of the block.
 
-    Each has a name, a scheme (http, https, tcp or tls), an address, a port, the name of the host, and an
-    additional root certificate to trust.
+    Each client is described by the keys `name`, `scheme` (http, https, tcp or tls), `address`, `port`, `host`
+    (the host name to request) and `root_certificate` (an additional certificate to trust).
     """
 
-    def __init__(self, clients: Sequence[Mapping[str, Any]], tell: Tell) -> None:
-        self.clients, self.tell, self.ready = clients, tell, threading.Event()
+    def __init__(self, clients: Sequence[Mapping[str, Any]], report: Report) -> None:
+        self.clients, self.report, self.ready = clients, report, threading.Event()
         self.thread = threading.Thread(target=lambda: asyncio.run(self._run()), daemon=True)
 
     def __enter__(self) -> "WebClients":
@@ -56,11 +57,11 @@ class WebClients:
     async def _try(self, client: Mapping[str, Any], trust: "ssl.SSLContext | None") -> None:
         try:
             await asyncio.wait_for(request(client, trust), PATIENCE)
-            self.tell(client["name"], OK, 0, "")
-        except asyncio.TimeoutError:  # noqa: UP041  # another class in Python 3.10
-            self.tell(client["name"], REFUSED, 0, f"no answer within {PATIENCE:g} s")
+            self.report(client["name"], OK, 0, "")
+        except asyncio.TimeoutError:  # noqa: UP041  # not the built-in TimeoutError in Python 3.10
+            self.report(client["name"], REFUSED, 0, f"no answer within {PATIENCE:g} s")
         except (OSError, ValueError, EOFError) as error:
-            self.tell(client["name"], REFUSED, 0, " ".join(str(error).split())[:160] or type(error).__name__)
+            self.report(client["name"], REFUSED, 0, " ".join(str(error).split())[:160] or type(error).__name__)
 
 
 def context(client: Mapping[str, Any]) -> "ssl.SSLContext | None":
@@ -87,7 +88,7 @@ async def request(client: Mapping[str, Any], trust: "ssl.SSLContext | None") -> 
         status = (await reader.readline()).split()
         if len(status) < 2 or not status[1].isdigit():
             raise EOFError("the connection was closed without an answer")
-        if int(status[1]) >= 500:  # others are answers of the application
+        if int(status[1]) >= 500:  # a lower status means that the application answered
             raise ValueError(f"status {int(status[1])}")
         await reader.read()
     finally:
@@ -99,5 +100,5 @@ async def stay_connected(reader: asyncio.StreamReader) -> None:
     try:
         if not await asyncio.wait_for(reader.read(1), QUIET):
             raise EOFError("the connection was closed")
-    except asyncio.TimeoutError:  # noqa: UP041  # another class in Python 3.10
+    except asyncio.TimeoutError:  # noqa: UP041  # not the built-in TimeoutError in Python 3.10
         return

@@ -8,7 +8,7 @@ from cluster_node.etcd.client import ROOT, SETTINGS, Client, EtcdError, encoded,
 from cluster_node.etcd.membership import log_in
 
 Account = Mapping[str, Any]  # name, password, prefixes, rights
-OWN = "cluster-"  # prefix of the roles that the cluster manages; each belongs to the account of the same name
+OWN = "cluster-"  # prefix of the managed roles; the role "cluster-NAME" belongs to the account NAME
 PERMISSIONS = {"read": "READ", "write": "READWRITE"}
 Change = tuple[str, str, Mapping[str, Any]]  # a description, the request, and its fields
 
@@ -16,7 +16,7 @@ Change = tuple[str, str, Mapping[str, Any]]  # a description, the request, and i
 def update(mode: str = "") -> dict[str, Any]:
     """Create the accounts in the settings, correct them, and remove those that were in earlier settings.
 
-    Other accounts are kept. mode: with --check, only list the changes.
+    Other accounts are kept. If `mode` is "--check", the changes are only listed.
     """
     settings = read_json(SETTINGS)
     cluster = log_in(settings)
@@ -25,7 +25,7 @@ def update(mode: str = "") -> dict[str, Any]:
         if mode != "--check":
             cluster.call(request, **fields)
             if request == "auth/enable" or cluster.token:
-                cluster.log_in()  # each change of an account ends all logins
+                cluster.log_in()  # each change to an account invalidates all login tokens
         done.append(text)
     return {"changes": done}
 
@@ -48,7 +48,7 @@ def changes(cluster: Client, wanted: Sequence[Account]) -> Iterator[Change]:
 
 
 def root_changes(cluster: Client, users: set[str], roles: set[str]) -> Iterator[Change]:
-    """Yield the changes that create the account root, without which nobody can use the cluster any more."""
+    """Yield the changes that create the account root and then enable authentication, which requires root."""
     fields = {"name": ROOT, "password": cluster.settings["password"]}
     yield f"set the password of {ROOT}", f"auth/user/{'changepw' if ROOT in users else 'add'}", fields
     if ROOT not in roles:
@@ -73,7 +73,7 @@ def account_changes(cluster: Client, wanted: Account, users: set[str], roles: se
 
 
 def permission_changes(cluster: Client, wanted: Account, role: str, *, exists: bool) -> Iterator[Change]:
-    """Yield the permissions that a role lacks, and those that it has besides."""
+    """Yield the changes that grant a role its missing permissions and revoke its surplus ones."""
     permissions = cluster.call("auth/role/get", role=role).get("perm", ()) if exists else ()
     has = {(row["key"], row.get("range_end", "")): row.get("permType", "READ") for row in permissions}
     right = PERMISSIONS[wanted["rights"]]

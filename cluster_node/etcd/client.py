@@ -19,7 +19,7 @@ WITHOUT_ACCOUNTS = "authentication is not enabled"
 
 
 class EtcdError(RefusedError):
-    """A failed request. code: status of gRPC; -1 if the member did not answer."""
+    """A request failed. `code` is the gRPC status, or -1 if the member did not answer."""
 
     def __init__(self, reason: str, code: int = -1) -> None:
         super().__init__(reason)
@@ -27,7 +27,7 @@ class EtcdError(RefusedError):
 
 
 class Client:
-    """A connection to one member. settings: those of this node; node: the name of the member."""
+    """A client of the member named `node`. `settings` are the settings of the node that runs this program."""
 
     def __init__(self, settings: Mapping[str, Any], node: str) -> None:
         self.settings, self.node, self.token = settings, node, ""
@@ -44,12 +44,13 @@ class Client:
             connection.close()
         document: dict[str, Any] = json.loads(text) if text.startswith("{") else {"error": text.strip()}
         if answer.status != http.HTTPStatus.OK:
-            reason = document.get("error") or document.get("message") or answer.reason  # Debian 12; Debian 13
+            # etcd uses the key `error` on Debian 12, and `message` on Debian 13.
+            reason = document.get("error") or document.get("message") or answer.reason
             raise EtcdError(f"etcd on {self.node}: {reason}", document.get("code", -1))
         return document
 
     def connection(self, seconds: float) -> http.client.HTTPConnection:
-        """Return a connection that begins with the first request."""
+        """Return a connection. It is opened by the first request."""
         address, context = self.settings["addresses"][self.node], tls_context(self.settings)
         return http.client.HTTPSConnection(address, CLIENT_PORT, timeout=seconds, context=context)
 
@@ -76,7 +77,7 @@ class Client:
             connection.close()
 
     def log_in(self, account: str = ROOT, password: str = "") -> None:
-        """Log in, unless the cluster has no accounts yet. password: by default that of root. Raises EtcdError."""
+        """Log in, unless authentication is not enabled yet. The default password is root's. Raises EtcdError."""
         try:
             login = self.call("auth/authenticate", name=account, password=password or self.settings["password"])
         except EtcdError as error:
@@ -88,7 +89,7 @@ class Client:
     def has_quorum(self, seconds: float = SECONDS) -> bool:
         """Return whether the member votes and reaches a majority.
 
-        Needs no login: a member without a majority fails before it checks one.
+        No login is needed: a member without a majority fails before it checks the login.
         """
         try:
             self.call("kv/range", seconds, key=encoded("health"))

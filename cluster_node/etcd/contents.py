@@ -5,8 +5,8 @@ import hashlib
 
 from cluster_node.etcd.client import Client, encoded
 
-FIRST = END = "\0"  # as a key, the first possible one; as the end of a range, that of all keys
-PAGE = 200  # keys, each with up to 1.5 MB
+FIRST = END = "\0"  # etcd reads this as the lowest key, and at the end of a range as "no upper limit"
+PAGE = 200  # keys per request; each can have up to 1.5 MB
 SECONDS = 60.0
 
 

@@ -1,6 +1,7 @@
 """Return free space in the data files of all members to the file system (etcd's documentation, "Maintenance").
 
-A member answers no client meanwhile. So the leader does this, for one member after the other, and for itself last.
+A member answers no clients while it is defragmented. The leader therefore defragments one member after the other,
+and itself last.
 """
 
 from collections.abc import Mapping
@@ -16,10 +17,10 @@ MEMBER_SECONDS, RETURN_SECONDS = 600.0, 60.0
 
 
 def defragment() -> dict[str, Any]:
-    """Defragment all members if this one leads. Return the sizes of their files before and after.
+    """Defragment all members if this node is the leader. Return the sizes of their files before and after.
 
-    If a member is full, first remove the old values, which are otherwise kept for an hour. At the end, end the
-    alarms of full members. The cluster refuses writes until all of them have ended.
+    If a member has reached its space quota, first compact the old revisions, which are otherwise kept for an hour.
+    Finally, clear the space alarms, because the cluster refuses writes as long as one is active.
     """
     settings = read_json(SETTINGS)
     here = Client(settings, settings["node"])
@@ -43,13 +44,13 @@ def defragment() -> dict[str, Any]:
 
 
 def refuse_if_one_is_down(settings: Mapping[str, Any]) -> None:
-    """Raise RefusedError if a member is down, because the next one would be missing, too."""
+    """Raise RefusedError if a member is down, because defragmenting would take a second member out."""
     if down := [node for node in settings["addresses"] if not Client(settings, node).has_quorum()]:
         raise RefusedError(f"not defragmented, because etcd does not work on {', '.join(down)}")
 
 
 def hand_over(here: Client) -> None:
-    """Let another member lead. Raises RefusedError if none does."""
+    """Transfer the leadership to another member. Raises RefusedError if none takes over."""
     own = here.call("maintenance/status")["header"]["member_id"]
     other = next(member["ID"] for member in here.call("cluster/member/list")["members"] if member["ID"] != own)
     here.call("maintenance/transfer-leadership", targetID=other)
@@ -64,7 +65,7 @@ def alarms(here: Client) -> list[dict[str, Any]]:
 
 
 def remove_old_values(here: Client) -> None:
-    """Remove deleted keys and replaced values. etcd refuses that if there are none since the last time."""
+    """Compact deleted keys and replaced values. Ignore etcd's error that there is nothing to compact."""
     with suppress(EtcdError):
         revision = here.call("maintenance/status")["header"]["revision"]
         here.call("kv/compaction", MEMBER_SECONDS, revision=revision, physical=True)

@@ -1,6 +1,19 @@
-"""etcd on this node: etcd STEP. Prints JSON, or fails with a reason and exit code 1.
+"""Manage etcd on this node. Usage: etcd STEP
 
-look; begin; start; withdraw; join; trim; accounts [--check]; retire [stopped]; status; healthy; leads; defragment.
+  look                 report the state of this node
+  begin                start a new cluster together with all other nodes
+  start                start this member with its existing data
+  withdraw             remove this node, which lost its data, from the members
+  join                 add this node to the cluster
+  trim                 remove the members that are not in the topology
+  accounts [--check]   update the accounts; with --check, only list the changes
+  retire [stopped]     take this member out of service, and rename its data
+  status               report the state of this member for `cluster status`
+  healthy              fail unless this member reaches a majority
+  leads                fail unless this member is the leader
+  defragment           defragment all members, if this one is the leader
+
+The result is JSON. On failure, the program prints the reason and exits with code 1.
 """
 
 from collections.abc import Callable, Mapping

@@ -1,7 +1,7 @@
 """The members of the cluster: how this node starts, joins and leaves.
 
-etcd refuses changes that could cost the majority, also for some seconds after another change (its documentation,
-"Runtime reconfiguration").
+etcd refuses a membership change that could cost the majority, and any change for a few seconds after another one
+(etcd's documentation, "Runtime reconfiguration").
 """
 
 from collections.abc import Mapping, Sequence
@@ -21,8 +21,11 @@ PERIOD = 0.5
 def look() -> dict[str, Any]:
     """Return the state of this node, and whether it finds a cluster with a majority.
 
-    holds: whether it has the data of a member. votes: whether it works as a member. former: whether the cluster
-    has members that are not in the topology.
+    The result has the keys:
+        holds: Whether this node has the data of a member.
+        votes: Whether this node works as a voting member.
+        cluster: Whether any node reaches a majority.
+        former: Whether the cluster has members that are not in the topology.
     """
     settings = read_json(SETTINGS)
     cluster = working_member(settings)
@@ -38,7 +41,7 @@ def look() -> dict[str, Any]:
 
 
 def working_member(settings: Mapping[str, Any]) -> Client | None:
-    """Return a client of a member with a majority, if possible of this node; None if there is none."""
+    """Return a client of a member that reaches a majority, preferably this node, or None if there is none."""
     for node in sorted(settings["addresses"], key=lambda name: name != settings["node"]):
         client = Client(settings, node)
         if client.has_quorum():
@@ -47,7 +50,7 @@ def working_member(settings: Mapping[str, Any]) -> Client | None:
 
 
 def log_in(settings: Mapping[str, Any]) -> Client:
-    """Return a client with a login at a working member. Raises RefusedError after some time without one."""
+    """Return a client that is logged in to a working member. Raises RefusedError if none appears in time."""
     why = "no node sees a majority of the cluster. Start the nodes that have its data"
     cluster = wait_for(lambda: working_member(settings), CHANGE_SECONDS, why, PERIOD)
     cluster.log_in()
@@ -76,7 +79,7 @@ def start() -> None:
 
 
 def withdraw() -> None:
-    """Remove this node from the members. It lost its data, and with it the writes that it had confirmed."""
+    """Remove this node from the members, because it lost its data and thus the writes it had confirmed."""
     settings = read_json(SETTINGS)
     remove_one(settings, own_entry(log_in(settings)))
 
@@ -84,7 +87,7 @@ def withdraw() -> None:
 def join() -> dict[str, Any]:
     """Add this node to the cluster. If there are members that are not in the topology, it replaces one.
 
-    aside: new path of old data; empty if there was none.
+    In the result, `aside` is the path to which old data was moved, or "" if there was none.
     """
     settings = read_json(SETTINGS)
     aside = server.set_aside()
@@ -113,7 +116,7 @@ def members(cluster: Client) -> list[Member]:
 
 
 def own_entry(cluster: Client) -> list[Member]:
-    """Return this node in the list of members; empty if it is not a member."""
+    """Return a list with this node's member entry, or an empty list if this node is not a member."""
     url = server.peer_url(cluster.settings["addresses"][cluster.settings["node"]])
     return [member for member in members(cluster) if url in member["peerURLs"]]
 
@@ -125,9 +128,9 @@ def former_members(cluster: Client) -> list[Member]:
 
 
 def remove_one(settings: Mapping[str, Any], unwanted: Sequence[Member]) -> str:
-    """Remove one of these members, and return its name; empty if there are none.
+    """Remove one of the unwanted members, and return its name, or "" if there are none.
 
-    If some are down, etcd may refuse to remove the others.
+    They are tried in turn: while some members are down, etcd may refuse to remove a running one.
     """
     if not unwanted:
         return ""
@@ -137,9 +140,10 @@ def remove_one(settings: Mapping[str, Any], unwanted: Sequence[Member]) -> str:
 
 
 def change(settings: Mapping[str, Any], what: str, choices: Sequence[Mapping[str, Any]]) -> dict[str, Any]:
-    """Make the first change of several that etcd accepts, and return its answer. Raises RefusedError.
+    """Try the alternative changes in `choices` until etcd accepts one, and return its answer.
 
-    A change without an answer is not repeated, because it may have been made. The next run continues.
+    Raises RefusedError if none is accepted. A change that gets no answer is not repeated, because it may have been
+    made; the next run continues from there.
     """
     refusals: list[str] = []
 

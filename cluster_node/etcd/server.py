@@ -13,12 +13,13 @@ from cluster_node.etcd.client import PEER_PORT, Client
 UNIT, DEFRAGMENT = "etcd", "cluster-etcd-defragment.timer"
 FOLDER = Path("/var/lib/cluster-etcd")
 DATA = FOLDER / "data"
-# The cluster was never complete, so it has no accounts, and no application has used it.
+# While this file exists, the cluster has never been complete. It then has no accounts, and no application has used
+# it.
 INCOMPLETE = FOLDER / "incomplete"
 # The unit starts only with data, or with this file. Otherwise, a node without data would start a new cluster.
 FIRST_START = Path("/run/cluster/etcd.env")
 START_SECONDS, DEFRAGMENT_SECONDS = 60.0, 600.0
-ATTEMPT_SECONDS = 2.0  # a request without a majority blocks, also when there is one again
+ATTEMPT_SECONDS = 2.0  # a request sent without a majority stays blocked even after the majority is back
 
 
 def has_data() -> bool:
@@ -32,10 +33,14 @@ def peer_url(address: str) -> str:
 
 
 def start_first(settings: Mapping[str, Any], members: Mapping[str, str], state: str) -> None:
-    """Start the server without data. members: URLs by name; state: "new" for a new cluster, or "existing".
+    """Start the server without data.
 
-    A new member has no quota at first. It repeats old writes, whose space the others have already freed, and a
-    member without space would stop the writes of the whole cluster.
+    A member that joins has no space quota at first. It replays old writes whose space the other members have
+    already freed, and a member that reached its quota would stop writes in the whole cluster.
+
+    Args:
+        members: The peer URL of each member, by name.
+        state: "new" to form a new cluster, or "existing" to join one.
     """
     initial = ",".join(f"{name}={url}" for name, url in members.items())
     FOLDER.mkdir(exist_ok=True)  # the sandbox of the unit needs it
@@ -50,7 +55,7 @@ def start_first(settings: Mapping[str, Any], members: Mapping[str, str], state: 
 
 
 def end_first_start(settings: Mapping[str, Any]) -> None:
-    """Restart a new member with its quota. Before, return the space of the old writes."""
+    """Defragment a new member to free the space of the replayed writes, then restart it with its quota."""
     if FIRST_START.exists():
         here = Client(settings, settings["node"])
         here.log_in()
@@ -69,7 +74,10 @@ def wait_for_majority(settings: Mapping[str, Any], seconds: float = START_SECOND
 
 
 def retire(state: str = "") -> None:
-    """End the service on this node. state: "stopped" if etcd has ended, and systemd waits for this program."""
+    """Take etcd on this node out of service.
+
+    `state` is "stopped" if etcd has already exited and systemd is waiting for this program.
+    """
     data_unit.retire(UNIT, DATA, DEFRAGMENT, stopped=state == "stopped")
 
 

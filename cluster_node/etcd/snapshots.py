@@ -1,7 +1,7 @@
-"""Snapshots of a service for backups. Usage: etcd-snapshots STEP [FOLDER [TARGET]].
+"""Write, test and restore snapshots of etcd for backups. Usage: etcd-snapshots STEP [FOLDER [TARGET]].
 
-The steps are count, write, prove and put (cluster_cli/contract/snapshots.py). `prove` runs on backup nodes, which
-have no settings of a service.
+The steps are count, write, prove and put (cluster_cli/contract/snapshots.py). `prove`, the restore test, runs on
+backup nodes, which do not have the settings of etcd.
 """
 
 import json
@@ -34,7 +34,7 @@ def count() -> int:
 
 
 def write(folder: str) -> None:
-    """Write a snapshot to a directory, with a digest of all keys before it."""
+    """Write a snapshot to a directory, along with a digest of all keys taken just before the snapshot."""
     member = here()
     revision = contents.revision(member)
     entries, digest = contents.digest(member, revision)
@@ -45,7 +45,7 @@ def write(folder: str) -> None:
 
 
 def prove(folder: str) -> dict[str, int]:
-    """Start a server on a snapshot, and compare all keys. Raises RefusedError if they differ."""
+    """Test a snapshot: start a server on it, and compare all keys. Raises RefusedError if they differ."""
     about = read_json(f"{folder}/{ABOUT}")
     with TemporaryServer(folder, SNAPSHOT) as server:
         entries, digest = contents.digest(server, about["revision"])
@@ -55,7 +55,7 @@ def prove(folder: str) -> dict[str, int]:
 
 
 def put(folder: str, target: str) -> None:
-    """Create the data of this member below TARGET from a snapshot. All members begin a new cluster with it."""
+    """Create this member's data below `target` from a snapshot. The restored members form a new cluster."""
     settings, about = read_json(SETTINGS), read_json(f"{folder}/{ABOUT}")
     urls = {name: peer_url(address) for name, address in settings["addresses"].items()}
     restore(
@@ -64,7 +64,7 @@ def put(folder: str, target: str) -> None:
         f"--name={settings['node']}",
         f"--initial-cluster={','.join(f'{name}={url}' for name, url in urls.items())}",
         f"--initial-advertise-peer-urls={urls[settings['node']]}",
-        # so that a member with the data from before the restore cannot connect
+        # A new token keeps members with data from before the restore from connecting.
         f"--initial-cluster-token={settings['cluster']}-{about['revision']}",
     )
 

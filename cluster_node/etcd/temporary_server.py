@@ -1,4 +1,4 @@
-"""A server on a restored snapshot. It is reached over a socket file only."""
+"""A temporary etcd server on a restored snapshot. It listens only on a Unix socket."""
 
 import base64
 import hashlib
@@ -17,9 +17,9 @@ from cluster_node.base.waiting import wait_for_start
 from cluster_node.etcd.client import ROOT, Client, EtcdError, encoded
 
 DATA, KEY, LOG = "restored", "key", "log"  # in the directory of the snapshot
-SOCKET, PEER = "client:1", "peer:1"  # etcd expects a port, and makes it a part of the file's name
+SOCKET, PEER = "client:1", "peer:1"  # etcd requires a port number, which becomes part of the socket's name
 START_SECONDS, STOP_SECONDS = 300.0, 60.0
-MOST_CHANGES = 1_000_000
+MOST_CHANGES = 1_000_000  # highest auth revision that `log_in` tries
 
 
 class SocketConnection(http.client.HTTPConnection):
@@ -47,7 +47,7 @@ class SocketClient(Client):
 
 
 class TemporaryServer:
-    """A server with the data of a snapshot, until the end of the block, and a client with all rights."""
+    """Runs a server on a snapshot until the end of the block, and provides a client with all rights."""
 
     def __init__(self, folder: str, snapshot: str) -> None:
         self.folder, self.snapshot, self.key = Path(folder), snapshot, secrets.token_hex()
@@ -75,7 +75,8 @@ class TemporaryServer:
     def log_in(self, client: Client) -> None:
         """Log in as root without its password, with a token that is signed with the key of this server.
 
-        A token names the number of changes to accounts, which no request returns. So all numbers are tried.
+        The token must name the current auth revision (the number of changes to accounts). No request returns that
+        number, so each one is tried in turn.
         """
         for changes in range(1, MOST_CHANGES):
             client.token = signed_token(self.key, changes)
@@ -89,7 +90,7 @@ class TemporaryServer:
         raise RefusedError("the temporary server accepts no login")
 
     def why_not_started(self) -> str:
-        """Return why it did not start, with the last line of its log."""
+        """Return why the server did not start, with the last line of its log."""
         log = self.folder / LOG
         lines = log.read_text(encoding="utf-8", errors="replace").splitlines() if log.exists() else []
         return f"etcd does not start on the snapshot: {lines[-1] if lines else 'it wrote no log'}"
@@ -105,7 +106,7 @@ def restore(snapshot: str, data: str, *options: str) -> None:
 
 
 def signed_token(key: str, changes: int) -> str:
-    """Return a JSON Web Token for root (RFC 7519). changes: to accounts, until now."""
+    """Return a JSON Web Token for root (RFC 7519). `changes` is etcd's auth revision."""
     claims = {"username": ROOT, "revision": changes, "exp": int(time.time()) + 3600}
     content = ".".join(url_encoded(json.dumps(part).encode()) for part in ({"alg": "HS256", "typ": "JWT"}, claims))
     signature = hmac.new(key.encode(), content.encode(), hashlib.sha256).digest()
@@ -113,5 +114,5 @@ def signed_token(key: str, changes: int) -> str:
 
 
 def url_encoded(data: bytes) -> str:
-    """Return the encoding of a part of a token."""
+    """Encode a part of a token as base64url without padding."""
     return base64.urlsafe_b64encode(data).rstrip(b"=").decode()

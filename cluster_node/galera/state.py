@@ -1,9 +1,14 @@
 """Print the state of this member of a Galera group as JSON.
 
-running: whether the server's unit is active or starting. alone: whether the server runs without Galera. status:
-wsrep_cluster_status; empty if the server does not answer. group, seqno: the group of the data, and its last
-transaction (Galera's documentation, "Crash Recovery"). The exit code is 1 if a running server refuses the client,
-or if the last transaction cannot be found.
+The exit code is 1 if a running server refuses the client, or if the last transaction cannot be found (Galera's
+documentation, "Crash Recovery").
+
+The output has the keys:
+    running: Whether the server's unit is active or starting.
+    alone: Whether the server runs with Galera turned off.
+    status: The value of wsrep_cluster_status, or "" if the server does not answer.
+    group: The UUID of the group to which the data belongs.
+    seqno: The number of the last transaction in the data, or -1 if the server is running or has no data.
 """
 
 import json
@@ -21,8 +26,8 @@ RECOVERED = re.compile(r"Recovered position.*?([0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0
 CLIENT = ("mariadb", "--no-defaults", "--skip-ssl", "--connect-timeout=3", "-BNe")
 QUERY = "SHOW STATUS LIKE 'wsrep%'; SHOW VARIABLES LIKE 'wsrep_on'"
 UNAVAILABLE = re.compile(r"ERROR (2002|2006|2013) ")  # the server is starting, or waits for its group
-# Reading the data can take longer than the user's command waits. The server then continues, and locks its files.
-# `flock` passes its lock on to the server, so the next command waits until the first server ends.
+# Recovering the position can take longer than the user's command waits. The recovering server then keeps running,
+# with its files locked. It inherits the lock of `flock`, so the next command waits until it has exited.
 RECOVER = (
     "flock", "/run/cluster-galera-position.lock",
     "mariadbd", "--user=mysql", "--wsrep-recover", "--disable-log-error", "--skip-networking",
@@ -61,9 +66,10 @@ def server_status() -> dict[str, str]:
 
 
 def stored_position() -> tuple[str, int]:
-    """Return the group and the last transaction of a stopped server. After a crash, its data is read.
+    """Return the group and the last transaction of a stopped server. After a crash, recover them from the data.
 
-    Exit if the last transaction cannot be found: this node may have writes that the others do not have.
+    Exit with an error if the last transaction cannot be found, because this node may have writes that other nodes
+    lack.
     """
     try:
         with open(STATE_FILE, encoding="utf-8") as file:

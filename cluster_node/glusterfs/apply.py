@@ -1,4 +1,4 @@
-"""Apply the settings to the volumes of the pool. Any node can do it for all."""
+"""Apply the settings to the volumes of the pool. One node does this for the whole pool."""
 
 import time
 
@@ -10,7 +10,7 @@ from cluster_node.glusterfs.pool import members
 from cluster_node.glusterfs.settings import Settings
 from cluster_node.glusterfs.volumes import volumes
 
-ROUNDS = 20  # a new share needs three
+ROUNDS = 20  # limit of rounds of changes; a new share needs three rounds
 HEAL_SECONDS = 120
 EXISTS, USED = "already exists", "already part of a volume"
 
@@ -35,18 +35,18 @@ def apply(settings: Settings) -> None:
         for change in found:
             if refusal := make(change):
                 break
-    raise RefusedError(f"cannot {found[0][0]}: {refusal or 'the pool does not keep the change'}")
+    raise RefusedError(f"cannot {found[0][0]}: {refusal or 'the change has no effect'}")
 
 
 def make(change: Change) -> str:
-    """Make a change. Return the error if it has to be repeated before the next one; empty if it was made."""
+    """Make a change. Return "" on success, or the error message if the change must be retried."""
     text, words = change
     if words[1] == REPLACE:
         wait_until_complete(words[2], words[3])
     try:
         gluster(*words)
     except RefusedError as error:
-        if EXISTS in str(error):  # a node that has just returned to the pool sees its volumes a moment later
+        if EXISTS in str(error):  # a node that has just rejoined the pool sees its volumes only a moment later
             time.sleep(1)
             return str(error)
         raise RefusedError(f"cannot {text}: {error}{hint(str(error))}") from error
@@ -55,7 +55,7 @@ def make(change: Change) -> str:
 
 
 def hint(error: str) -> str:
-    """Return what to do about an error of GlusterFS; empty if that is unknown."""
+    """Return advice for an error of GlusterFS, or "" if there is none."""
     if USED not in error:
         return ""
     return (
@@ -65,7 +65,7 @@ def hint(error: str) -> str:
 
 
 def wait_until_complete(volume: str, old: str) -> None:
-    """Wait until a copy can be replaced without a loss of files. old: its brick."""
+    """Wait until the brick `old` can be replaced without losing files."""
     end = time.monotonic() + HEAL_SECONDS
     while why := incomplete(volume, old):
         if time.monotonic() > end:

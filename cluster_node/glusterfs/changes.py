@@ -1,4 +1,4 @@
-"""What differs between the volumes of the pool and the settings, as commands of GlusterFS."""
+"""Compute the gluster commands that make the volumes of the pool match the settings."""
 
 from collections.abc import Collection, Iterator, Mapping
 
@@ -11,7 +11,7 @@ REPLACE = "replace-brick"
 
 
 def changes(settings: Settings, pool: Collection[str], volumes: Mapping[str, Volume]) -> Iterator[Change]:
-    """Yield the changes that are possible now. Others may follow. pool: addresses of its nodes."""
+    """Yield the changes that are possible now; more may follow them. `pool` has the current members' addresses."""
     for address in settings.peers:
         if address not in pool:
             yield f"add {address} to the pool", ("peer", "probe", address)
@@ -26,7 +26,7 @@ def changes(settings: Settings, pool: Collection[str], volumes: Mapping[str, Vol
 
 
 def volume_changes(share: Share, volume: Volume) -> Iterator[Change]:
-    """Yield the changes of an existing volume. A node must be allowed to connect before it takes over a copy."""
+    """Yield the changes to a volume. Options come first, because they allow a brick's new node to connect."""
     options = {name: value for name, value in share.options.items() if volume.options.get(name) != value}
     if options:
         pairs = [word for pair in options.items() for word in pair]
@@ -39,23 +39,23 @@ def volume_changes(share: Share, volume: Volume) -> Iterator[Change]:
 
 
 def moved(share: Share, volume: Volume) -> tuple[str, str] | None:
-    """Return a copy that another node takes over, and the new one. Only one may move at a time.
+    """Return the old and the new brick of the next move, or None. Only one brick may move at a time.
 
-    Raise RefusedError if an arbiter would have to become a copy, or a copy an arbiter.
+    Raise RefusedError if the number of bricks would change, or if an arbiter and a data brick would swap roles.
     """
     old = [brick for brick in volume.bricks if brick not in share.bricks]
     new = [brick for brick in share.bricks if brick not in volume.bricks]
     arbiter_changes = share.bricks[-1] in volume.bricks[:-1] or volume.bricks[-1] in share.bricks[:-1]
     if len(old) != len(new) or (share.arbiter and arbiter_changes):
         raise RefusedError(
-            f"share {share.name} has other copies: {', '.join(volume.bricks)}. Their number and the arbiter "
+            f"share {share.name} has the copies {', '.join(volume.bricks)}. Their number and the arbiter "
             "cannot change. Next: use the former nodes, or create a second share"
         )
     return (old[0], new[0]) if old else None
 
 
 def removed(settings: Settings, volumes: Mapping[str, Volume]) -> Iterator[Change]:
-    """Yield the end of each share that is no longer in the settings. Its files remain."""
+    """Yield a change that stops each share that is no longer in the settings. Its files are kept."""
     known = {share.name for share in settings.shares}
     for name, volume in volumes.items():
         ours = all(brick.endswith(f"/{name}/brick") for brick in volume.bricks)

@@ -6,7 +6,8 @@ from xml.etree import ElementTree
 
 from cluster_node.base.errors import RefusedError
 
-# Messages of commands that succeed later: while another command runs, or shortly after a node has joined the pool.
+# Parts of error messages that are worth a retry. They occur while another command runs, or shortly after a node
+# has joined the pool.
 LATER = ("Another transaction", "Locking failed", "Peer in Cluster", "not connected")
 WAIT_SECONDS = 60
 

@@ -1,4 +1,4 @@
-"""The copies of shares: whether they run, and which files differ."""
+"""The state of the copies (bricks) of shares: whether they run, and how many files need healing."""
 
 import glob
 import os
@@ -9,7 +9,7 @@ from cluster_node.glusterfs.command import query
 from cluster_node.glusterfs.settings import Settings, Share
 from cluster_node.glusterfs.volumes import volumes
 
-VOLUME_ID = "trusted.glusterfs.volume-id"  # an attribute of the directory of each copy
+VOLUME_ID = "trusted.glusterfs.volume-id"  # an extended attribute that GlusterFS sets on each brick
 
 
 def state(settings: Settings) -> dict[str, dict[str, Any]]:
@@ -33,7 +33,7 @@ def is_up(share: Share) -> bool:
 def unhealed(share: Share) -> int:
     """Return how many files of this node's copy have changes that another copy lacks.
 
-    The index directory has one link for each of them, and a file of its own.
+    The index directory has one link for each such file, plus a base file whose name begins with "xattrop".
     """
     try:
         names = os.listdir(f"{share.brick}/.glusterfs/indices/xattrop")
@@ -51,23 +51,23 @@ def has_data(share: Share) -> bool:
 
 
 def incomplete(volume: str, old: str = "") -> str:
-    """Return why files would be lost or blocked without one of the copies; empty if they would not.
+    """Return why taking one brick of a volume away would lose or block files, or "" if that is safe.
 
-    old: a copy that will be replaced. If it is down, only the others count.
+    `old` is a brick that will be replaced. If it is down, only the other bricks are checked.
     """
     summary = query("volume", "heal", volume, "info", "summary")
     rows = {row.findtext("name", ""): row for row in summary.iter("brick")}
     down = [name for name, row in rows.items() if row.findtext("status") != "Connected"]
     if others := [name for name in down if name != old]:
         return f"{others[0]} is down"
-    if down:  # the others have changes that it lacks, and that cannot be healed
+    if down:  # only `old` is down; the changes that it lacks cannot be healed and do not matter
         return ""
     number = sum(int(row.findtext("totalNumberOfEntries", "0")) for row in rows.values())
     return f"{number} files are not yet healed" if number else ""
 
 
 def existing(settings: Settings) -> list[Share]:
-    """Return the shares that run with the copy on this node, and whose data it has."""
+    """Return the started shares that have a brick with data on this node."""
     used = {brick for volume in volumes().values() if volume.started for brick in volume.bricks}
     return [share for share in settings.own_shares if settings.own_brick(share) in used and has_data(share)]
 

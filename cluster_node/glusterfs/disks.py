@@ -1,4 +1,4 @@
-"""The directories of this node's copies, and copies that were lost with their disk."""
+"""Prepare the directories of this node's copies (bricks), and refill copies that were lost with their disk."""
 
 import os
 from collections.abc import Iterator
@@ -15,12 +15,12 @@ from cluster_node.glusterfs.settings import Settings, Share
 from cluster_node.glusterfs.volumes import volumes
 
 WAIT_SECONDS = 20
-OWN_FILES = ".glusterfs"  # directory of GlusterFS in each copy
+OWN_FILES = ".glusterfs"  # GlusterFS's metadata directory in each brick
 UNKNOWN = "destination brick is new"
 
 
 def prepare(settings: Settings) -> None:
-    """Create the directories for copies, and rename former copies, because GlusterFS would use their old files.
+    """Create the directories for bricks. Rename bricks that moved to another node, so their files are not reused.
 
     Raise RefusedError if a disk is not mounted.
     """
@@ -39,7 +39,7 @@ def prepare(settings: Settings) -> None:
 def is_former(settings: Settings, share: Share) -> bool:
     """Return whether another node has taken over the copy of this one.
 
-    Other nodes are asked, because this one may still have the state from before.
+    Another node is asked, because this node's own view of the volume may be outdated.
     """
     others = [address for address in share.nodes if address != settings.address and answers(address)]
     known = volumes(others[0]).get(share.name) if others else None
@@ -56,7 +56,7 @@ def mount_points(path: str = "/etc/fstab") -> Iterator[str]:
 
 
 def restore(settings: Settings) -> None:
-    """Let GlusterFS fill the lost copies of this node from the others. Print which."""
+    """Let GlusterFS refill this node's lost bricks from the other nodes. Print a line for each."""
     for share in settings.own_shares:
         if is_lost(share):
             refill(settings, share)
@@ -66,13 +66,13 @@ def restore(settings: Settings) -> None:
 def is_lost(share: Share) -> bool:
     """Return whether this node's copy is missing, or empty because its move failed half-way.
 
-    Raise RefusedError if other files are in its place.
+    Raise RefusedError if the directory has files that do not belong to the share.
     """
     is_empty = not os.path.isdir(share.brick) or set(os.listdir(share.brick)) <= {OWN_FILES}
     if has_data(share):
         return is_empty and not is_up(share)
     if not is_empty:
-        raise RefusedError(f"{share.brick} has files, but not of share {share.name}. Next: move them")
+        raise RefusedError(f"{share.brick} has files that do not belong to share {share.name}. Next: move them")
     return True
 
 
@@ -85,7 +85,7 @@ def refill(settings: Settings, share: Share) -> None:
     except RefusedError as error:
         if UNKNOWN not in str(error):
             raise
-        systemctl("restart", "glusterd")  # after its return to the pool, it does not know its own copies
+        systemctl("restart", "glusterd")  # just after rejoining the pool, glusterd does not know its own bricks
         wait_for_files(settings, share)
         reset(settings, share)
     wait_for(lambda: is_up(share), WAIT_SECONDS, f"the copy of share {share.name} does not start")
@@ -109,6 +109,6 @@ def online(share: Share) -> set[str]:
     """Return the addresses of the nodes whose copy runs."""
     try:
         rows = query("volume", "status", share.name).iter("node")
-    except RefusedError:  # a node that has just returned to the pool sees its volumes a moment later
+    except RefusedError:  # a node that has just rejoined the pool sees its volumes only a moment later
         return set()
     return {row.findtext("hostname", "") for row in rows if row.findtext("status") == "1"}

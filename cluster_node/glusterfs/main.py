@@ -1,9 +1,15 @@
-"""GlusterFS on this node: glusterfs STEP. Fails with a reason and exit code 1.
+"""Manage GlusterFS on this node. Usage: glusterfs STEP
 
-rejoin: before the start, let a replaced machine return to the pool; prepare: create the directories of copies;
-apply: create and change all shares of the pool; list: print what `apply` would do; restore: refill lost copies of
-this node; state: print the state of its copies as JSON; check, check_others: succeed if its own or all copies are
-complete.
+  rejoin         let a replaced machine rejoin the pool; run this before GlusterFS starts
+  prepare        create the directories of the bricks
+  apply          create and change all shares of the pool
+  list           print what `apply` would do
+  restore        refill the lost bricks of this node
+  state          print the state of this node's bricks as JSON
+  check          fail if a brick on this node does not run
+  check_others   fail if a share needs this node, because another brick is down or not healed
+
+On failure, the program prints the reason and exits with code 1.
 """
 
 import json

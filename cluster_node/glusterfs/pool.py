@@ -1,4 +1,4 @@
-"""The pool: nodes that know each other and all volumes."""
+"""The trusted storage pool of GlusterFS: the nodes that know each other and all volumes."""
 
 import os
 import socket
@@ -9,14 +9,14 @@ from cluster_node.glusterfs.settings import Settings
 
 FOLDER = "/var/lib/glusterd"
 MEMBER = 3  # state "Peer in Cluster" (glusterd-sm.h)
-VERSION = 100000  # lowest version of the protocol among supported releases; a pool with a higher one raises it
+VERSION = 100000  # lowest operating version of the supported releases; a newer pool raises it
 PORT, CONNECT_SECONDS, ANSWER_SECONDS = 24007, 1, 10
 
 
 def members(other: str = "") -> dict[str, str]:
-    """Return the IDs of all members of the pool by address; empty without an answer.
+    """Return the IDs of all members of the pool by address, or an empty dictionary if there is no answer.
 
-    other: address of the node to ask, by default this one.
+    `other` is the address of the node to ask. By default, this node is asked.
     """
     host = [f"--remote-host={other}"] if other else []
     text = output("gluster", "--mode=script", *host, "pool", "list", seconds=ANSWER_SECONDS)
@@ -25,7 +25,7 @@ def members(other: str = "") -> dict[str, str]:
 
 
 def resolved(name: str) -> str:
-    """Return the address of a node. GlusterFS knows some by name."""
+    """Return the address of a node. GlusterFS lists some nodes by host name."""
     try:
         return socket.gethostbyname(name)
     except OSError:
@@ -33,7 +33,7 @@ def resolved(name: str) -> str:
 
 
 def answers(address: str) -> bool:
-    """Return whether GlusterFS runs on a node. Its own command line waits for longer."""
+    """Return whether GlusterFS runs on a node. This check times out sooner than the gluster command would."""
     try:
         with socket.create_connection((address, PORT), CONNECT_SECONDS):
             return True
@@ -42,9 +42,9 @@ def answers(address: str) -> bool:
 
 
 def rejoin(settings: Settings) -> None:
-    """Let a member of the pool that lost its disk return to it. Call this before GlusterFS starts.
+    """Let this node rejoin the pool after it lost its disk. Call this before GlusterFS starts.
 
-    It gets its former ID and the other members, and fetches all else from them (documentation of GlusterFS,
+    It gets its former ID and the member list, and learns the rest from the members (documentation of GlusterFS,
     "Replacing a Host Machine with the Same Hostname").
     """
     if os.path.exists(f"{FOLDER}/glusterd.info"):

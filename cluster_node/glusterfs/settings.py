@@ -10,10 +10,13 @@ SETTINGS_FILE = "/etc/cluster/glusterfs.json"
 
 @dataclass(frozen=True)
 class Share:
-    """A share. It is a volume of GlusterFS with the same name.
+    """A share. It is a GlusterFS volume with the same name.
 
-    folder: of its copy on each node. nodes: addresses of the nodes with a copy, the arbiter last. arbiter: whether
-    the last one is an arbiter. options: of the volume.
+    Attributes:
+        folder: The directory that contains the brick on each node.
+        nodes: The addresses of the nodes with a brick. An arbiter comes last.
+        arbiter: Whether the last node is an arbiter.
+        options: The options of the volume.
     """
 
     name: str
@@ -24,18 +27,24 @@ class Share:
 
     @property
     def brick(self) -> str:
-        """Return the directory of the copy. It is not `folder` itself, which exists also without its disk."""
+        """Return the brick's directory. It is below `folder`, so that it is missing if the disk is not mounted."""
         return f"{self.folder}/brick"
 
     @property
     def bricks(self) -> tuple[str, ...]:
-        """Return all copies, as GlusterFS names them."""
+        """Return all bricks in GlusterFS's format, "ADDRESS:DIRECTORY"."""
         return tuple(f"{address}:{self.brick}" for address in self.nodes)
 
 
 @dataclass(frozen=True)
 class Settings:
-    """Settings of one node. address: its own. peers: addresses of the whole pool. shares: of the whole pool."""
+    """The settings of one node.
+
+    Attributes:
+        address: The address of this node.
+        peers: The addresses of all nodes in the pool.
+        shares: All shares of the pool.
+    """
 
     address: str
     peers: Sequence[str]
@@ -47,7 +56,7 @@ class Settings:
         return [address for address in self.peers if address != self.address]
 
     def own_brick(self, share: Share) -> str:
-        """Return the copy on this node, as GlusterFS names it."""
+        """Return this node's brick in GlusterFS's format, "ADDRESS:DIRECTORY"."""
         return f"{self.address}:{share.brick}"
 
     @property

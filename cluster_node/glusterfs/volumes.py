@@ -8,7 +8,12 @@ from cluster_node.glusterfs.command import query
 
 @dataclass(frozen=True)
 class Volume:
-    """A volume of the pool. bricks: its copies, the arbiter last. options: those that were set."""
+    """A volume of the pool.
+
+    Attributes:
+        bricks: The bricks of the volume. An arbiter comes last.
+        options: The options that were set explicitly.
+    """
 
     started: bool
     bricks: tuple[str, ...]
@@ -16,7 +21,7 @@ class Volume:
 
 
 def volumes(other: str = "") -> dict[str, Volume]:
-    """Return the volumes of the pool by name. other: address of the node to ask, by default this one."""
+    """Return the pool's volumes by name. `other` is the address of the node to ask, by default this node."""
     host = [f"--remote-host={other}"] if other else []
     return {
         row.findtext("name", ""): Volume(

@@ -14,7 +14,7 @@ class NoLoginError(pymysql.OperationalError):  # type: ignore[misc]
 
 
 def connect(seconds: float = 10) -> Server:
-    """Return a connection as root. seconds: how long a statement may take. Raises NoLoginError."""
+    """Return a connection as root. `seconds` is the time limit for each statement. Raises NoLoginError."""
     try:
         return Server(SOCKET, seconds=seconds)
     except pymysql.OperationalError as error:
@@ -44,6 +44,6 @@ def sends_greeting() -> bool:
 
 
 def kill() -> str:
-    """Kill a server that cannot stop in order. systemd starts it again. Return what was done."""
+    """Kill a server that cannot shut down cleanly; systemd restarts it. Return a message for the log."""
     done = systemctl("kill", "--signal=KILL", "mysql")
     return "killed the server" if done.returncode == 0 else f"cannot kill the server: {done.stderr.strip()}"

@@ -9,7 +9,7 @@ LIMIT_SECONDS = 20.0
 
 
 class LoginCheck:
-    """Remembers since when no login was possible."""
+    """Tracks how long logins have been hanging."""
 
     def __init__(self) -> None:
         self.since: float | None = None
@@ -19,7 +19,7 @@ class LoginCheck:
         self.since = None
 
     def record_failure(self, error: Exception, now: float) -> None:
-        """Remember when the first of several logins hung. now: in seconds of a clock."""
+        """Record when logins began to hang. `now` is the current time in seconds."""
         if not isinstance(error, NoLoginError):
             self.reset()
         elif self.since is None:

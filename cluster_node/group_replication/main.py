@@ -1,4 +1,8 @@
-"""Keep this node's MySQL server in its group: group-member AUTHORITY ADDRESS ..., the addresses of all members.
+"""Keep this node's MySQL server in its group.
+
+Usage: group-member AUTHORITY ADDRESS...
+
+AUTHORITY is the file of the certificate authority, and the addresses are those of all members.
 
 A server that is not in its group joins it if another member is in a working group. The program never starts a
 group that could have other members. It starts the group again only if its own server was the only member.
@@ -17,9 +21,9 @@ from cluster_node.group_replication.membership import Account, allow_clients, fi
 from cluster_node.group_replication.stuck_commits import StuckCommits
 from cluster_node.mysql.group import ONLINE, RECOVERING, own_state
 
-CHECK_SECONDS, LONGEST_PAUSE = 1.0, 15.0  # the pause grows after errors
-# The server stores the account with which it copies data (MySQL's manual, "Replication Metadata Repositories"), so
-# the program needs no copy of the password.
+CHECK_SECONDS, LONGEST_PAUSE = 1.0, 15.0  # seconds between checks; the pause grows after errors
+# The server stores the credentials of its recovery channel (MySQL's manual, "Replication Metadata Repositories").
+# The program reads them from there, so it needs no password file.
 ACCOUNT = (
     "SELECT User_name AS name, User_password AS password FROM mysql.slave_master_info"
     " WHERE Channel_name = 'group_replication_recovery'"
@@ -27,7 +31,7 @@ ACCOUNT = (
 
 
 def main() -> None:
-    """Check the server again and again, and print each change."""
+    """Check the server in an endless loop, and print each change."""
     authority, *addresses = sys.argv[1:]
     printed, pause, commits, login = "", CHECK_SECONDS, StuckCommits(), LoginCheck()
     while True:

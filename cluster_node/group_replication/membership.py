@@ -16,7 +16,7 @@ Account = tuple[str, str]  # name and password
 
 
 def find_group(addresses: Sequence[str], account: Account, authority: str) -> str:
-    """Return "" if one of these servers is in a working group; otherwise the state of each server."""
+    """Return "" if a server at one of the addresses is in a working group, otherwise the state of each server."""
     why = []
     for address in addresses:
         try:
@@ -31,7 +31,7 @@ def find_group(addresses: Sequence[str], account: Account, authority: str) -> st
 
 
 def join(state: str) -> str:
-    """Join the group. state: of this node's server. Return what was done."""
+    """Join the group, and return a message for the log. `state` is the server's current member state."""
     with connect(JOIN_SECONDS) as server:
         if state != OFFLINE:
             server.execute("STOP GROUP_REPLICATION")  # an expelled server is still partly a member
@@ -53,9 +53,9 @@ def leave(alone: bool, addresses: Sequence[str], account: Account, authority: st
 
 
 def start_group() -> None:
-    """Start the group with this server as its only member, which clients cannot use until then.
+    """Start the group with this server as its only member. Clients are refused until the group is up.
 
-    Commits during the first change of the group could also wait for each other.
+    Otherwise, their commits could get stuck during the group's first view change (see stuck_commits.py).
     """
     with connect(JOIN_SECONDS) as server:
         server.execute("SET GLOBAL offline_mode = ON")
@@ -68,7 +68,7 @@ def start_group() -> None:
 
 
 def allow_clients(server: Server) -> str:
-    """Allow clients on a member that refuses them since it left its group. Return what was done, or ""."""
+    """Turn off offline_mode, which a member turns on when it leaves its group. Return a log message, or ""."""
     if not server.value("SELECT @@offline_mode"):
         return ""
     server.execute("SET GLOBAL offline_mode = OFF")

@@ -1,8 +1,8 @@
 """Find commits that wait for each other forever.
 
-After a change of the group, commits wait until all earlier ones are done. With MySQL 9.7.4, one never was, when a
-member returned under load. No commit continued, but the group kept its primary. A server that leaves its group
-releases such commits (Commit_stage_manager::disable_manual_session_tickets), and they are completed.
+After a change of the group's members, each commit waits until all earlier ones are done. With MySQL 9.7.4, one
+commit never finished when a member rejoined under load. All later commits hung, but the group kept its primary.
+Leaving the group releases such commits (Commit_stage_manager::disable_manual_session_tickets), and they complete.
 """
 
 import time
@@ -15,7 +15,7 @@ LIMIT_SECONDS = 10.0
 
 
 class StuckCommits:
-    """Remembers since when each session has been waiting."""
+    """Tracks how long each session has been waiting to commit."""
 
     def __init__(self) -> None:
         self.since: dict[int, float] = {}
@@ -29,8 +29,12 @@ class StuckCommits:
     def record_waiting(self, waiting: Mapping[int, float], now: float) -> bool:
         """Record the waiting sessions. Return whether one has waited for too long with one statement.
 
-        waiting: how long the statement of each session has been running, in seconds. A busy session can be waiting
-        at each check, with another statement each time. now: in seconds of a clock.
+        A busy session can be waiting at every check, each time with a different statement. That is why the age of
+        the statement counts too.
+
+        Args:
+            waiting: For each waiting session, how long its statement has been running, in seconds.
+            now: The current time in seconds.
         """
         self.since = {session: self.since.get(session, now) for session in waiting}
         long = [session for session, first in self.since.items() if now - first >= LIMIT_SECONDS]

@@ -1,1 +1,1 @@
-"""Programs that compare a node with the hardening, and restart services after updates."""
+"""Programs that compare a node with the hardening settings, and restart services after updates."""

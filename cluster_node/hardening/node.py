@@ -1,4 +1,4 @@
-"""Compare a node with the hardening, and apply kernel settings.
+"""Compare a node with the settings of role hardening, and apply the kernel settings.
 
     python3 - look REQUEST     print as JSON what is missing, what can be set, and what differs
     python3 - apply REQUEST    set what differs in the running kernel, and print a line for each setting
@@ -20,7 +20,7 @@ from typing import Any
 
 FOLDERS = ("/usr/lib/sysctl.d", "/run/sysctl.d", "/etc/sysctl.d")
 SU_WHEEL = "auth       required   pam_wheel.so"
-SWAPPED = str.maketrans("./", "/.")  # between the name of a setting and its path
+SWAPPED = str.maketrans("./", "/.")  # converts a sysctl name to its path below /proc/sys, and back
 Settings = Mapping[str, Any]
 
 
@@ -85,7 +85,7 @@ def paths_of(key: str) -> list[str]:
 
 
 def name_of(path: str) -> str:
-    """Return the setting of a file."""
+    """Return the sysctl name of a file below /proc/sys."""
     return path[len("/proc/sys/") :].translate(SWAPPED)
 
 
@@ -104,7 +104,7 @@ def overridden(own_file: str) -> set[str]:
 
 
 def adapted(settings: Settings) -> dict[str, Any]:
-    """Return the settings with loose reverse path filtering if several interfaces have addresses."""
+    """Return the settings. If several interfaces have addresses, reverse path filtering is made loose."""
     lines = output("ip", "-o", "-4", "address", "show", "scope", "global").splitlines()
     several = len({line.split()[1] for line in lines}) > 1
     return {
@@ -114,12 +114,12 @@ def adapted(settings: Settings) -> dict[str, Any]:
 
 
 def settable(settings: Settings) -> dict[str, Any]:
-    """Return the settings that exist and are writable. In a container, these are those of its own network."""
+    """Return the settings that exist and are writable. In a container, only network settings are."""
     return {key: value for key, value in adapted(settings).items() if can_write(paths_of(key))}
 
 
 def can_write(paths: Collection[str]) -> bool:
-    """Return whether there are files, and all of them are writable."""
+    """Return whether there is at least one path, and all paths are writable."""
     return bool(paths) and all(os.access(path, os.W_OK) for path in paths)
 
 
@@ -169,7 +169,7 @@ def merged_su(text: str) -> str:
 
 
 def homes(user: str) -> list[dict[str, str]]:
-    """Return the administrator's home for managed_files; none for root, because Debian protects that of root."""
+    """Return a managed_files entry for the administrator's home directory. Debian already protects root's."""
     try:
         entry = pwd.getpwnam(user)
     except KeyError:

@@ -21,9 +21,9 @@ from pathlib import Path
 
 STORED = {"logs": Path("/var/log/cluster/logs"), "security": Path("/var/log/cluster/security")}
 UNIT = "cluster-log-receiver"  # also the name of the account that it runs as
-INITIAL_RECORDS = 20  # that --follow prints first, twice as many as journalctl
+INITIAL_RECORDS = 20  # records that --follow prints at the start; journalctl prints 10
 INTERVAL = 0.5  # seconds between two reads with --follow
-CLOCK_DIFFERENCE = 60  # seconds that a node's clock may be ahead; older files are not read
+CLOCK_DIFFERENCE = 60  # seconds by which a node's clock may be ahead; allowed for when old files are skipped
 
 
 def main() -> int:
@@ -67,13 +67,13 @@ def show(options: argparse.Namespace) -> int:
 
 
 def is_receiving() -> bool:
-    """Return whether rsyslog receives logs now. If not, the nodes keep them."""
+    """Return whether rsyslog is receiving logs. While it is not, the sending nodes keep their logs."""
     words = ["pgrep", "-x", "-u", UNIT, "rsyslogd"]
     return subprocess.run(words, stdout=subprocess.DEVNULL, check=False).returncode == 0
 
 
 def seconds(text: str) -> float:
-    """Return a time in the format of journalctl in seconds since the epoch. Raise ValueError if it is invalid."""
+    """Convert a time in journalctl's format to seconds since the epoch. Raise ValueError if it is invalid."""
     words = ["systemd-analyze", "timestamp", "--", text]
     done = subprocess.run(words, capture_output=True, text=True, check=False)
     moments = [line.split("@")[1] for line in done.stdout.splitlines() if "UNIX seconds: @" in line]
@@ -83,7 +83,7 @@ def seconds(text: str) -> float:
 
 
 def timestamp(moment: float) -> str:
-    """Return a time as in the stored lines. moment: seconds since the epoch."""
+    """Convert seconds since the epoch to the time format of the stored lines."""
     return datetime.fromtimestamp(moment, timezone.utc).isoformat(timespec="microseconds")
 
 
@@ -94,7 +94,15 @@ def service_name(unit: str) -> str:
 
 @dataclass(frozen=True)
 class Query:
-    """The requested records. since, until: timestamps, empty for no limit. nodes, services: empty for all."""
+    """Selects the records to print.
+
+    Attributes:
+        since: The earliest timestamp, or "" for no limit.
+        until: The latest timestamp, or "" for no limit.
+        nodes: The nodes to show. If empty, all nodes are shown.
+        services: The services to show. If empty, all services are shown.
+        security: Whether to show only the security logs.
+    """
 
     since: str = ""
     until: str = ""
@@ -122,12 +130,15 @@ class Query:
 
 
 def is_selected(names: Collection[str], name: str) -> bool:
-    """Return whether a name is selected. names: empty for all."""
+    """Return whether `name` is in `names`. An empty collection selects every name."""
     return not names or name in names
 
 
 def records(query: Query, stored: Mapping[str, Path], after: float = 0.0) -> list[str]:
-    """Return all matching records, sorted and without duplicates. after: skip files that are older (epoch)."""
+    """Return all matching records, sorted and without duplicates.
+
+    Files that were last modified before `after` (in seconds since the epoch) are skipped.
+    """
     selected: list[str] = []
     for path in query.files(stored):
         try:
@@ -164,7 +175,7 @@ def follow(query: Query, stored: Mapping[str, Path]) -> None:
 
 
 class Follower:
-    """Reads what is appended to files. read_until: for each path, the inode and the number of bytes read."""
+    """Reads what is appended to files. `read_until` maps each path to its inode and the number of bytes read."""
 
     def __init__(self, query: Query, stored: Mapping[str, Path]) -> None:
         self.query, self.stored = query, stored

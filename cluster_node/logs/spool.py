@@ -1,13 +1,13 @@
 """Repair rsyslog's queues on the disk before rsyslog starts, in case it was killed.
 
 A queue consists of the files NAME.00000001 and so on, and of the index NAME.qi, which has the positions at which
-rsyslog writes and reads. If rsyslog 8.2302 is killed between two steps:
+rsyslog writes and reads. Killing rsyslog 8.2302 can cause three problems:
 
-- The index may start in a file that was sent and removed. rsyslog then forgets the whole queue.
-- There may be bytes after the write position, of a record that is not in the queue yet. It will be read from the
-  journal again and written over these bytes. The new record may end in the middle of them: rsyslog would take the
-  rest for a record, and lose the next one.
-- Only the memory had the information that the last records were not acknowledged. They must be sent again.
+- The index may point to a file that was already sent and removed. rsyslog would then discard the whole queue.
+- After the write position, there may be bytes of a record that is not in the queue yet. rsyslog reads that record
+  from the journal again and overwrites those bytes. If some of them remain after the new record, rsyslog would
+  take them for a record, and lose the next one.
+- Only rsyslog's memory knew which of the last sent records were not acknowledged. They must be sent again.
 
 Usage: log-spool FOLDER
 """
@@ -17,7 +17,7 @@ import re
 import sys
 from pathlib import Path
 
-SENT_AGAIN = 8  # records
+SENT_AGAIN = 8  # this many of the last sent records are sent again
 OBJECT = b"<Obj:1:strm:"
 FIELD = re.compile(rb"^\+(iQueueSize|iCurrFNum|iCurrOffs|strtOffs):2:\d+:(\d+):$", re.MULTILINE)
 BEGIN, END = b"<Obj:1:msg:1:\n", b">End\n.\n"
@@ -29,7 +29,7 @@ def main() -> None:
     for index in sorted(Path(sys.argv[1]).glob("*.qi")):
         try:
             message = repair(index)
-        except (OSError, ValueError, KeyError) as error:  # rsyslog tries to use the queue as it is
+        except (OSError, ValueError, KeyError) as error:  # leave the queue as it is; rsyslog tries to use it
             message = f"{index} cannot be read: {error!r}"
         if message:
             print(message, flush=True)
@@ -47,7 +47,8 @@ def repair(index: Path) -> str:
         head = with_fields(head, iQueueSize=fields(head)[b"iQueueSize"] + len(again))
         reads = with_fields(reads, iCurrOffs=offset, strtOffs=offset)
     elif files:
-        # The index still counts the records of the removed file. rsyslog reports them as lost, and counts again.
+        # The index still counts the records of the removed file. rsyslog reports them as lost, and corrects the
+        # count.
         message = (
             f"{index.stem} starts in file {min(files)}: file {first} was sent, even if rsyslog reports a loss"
         )
@@ -64,7 +65,7 @@ def fields(text: bytes) -> dict[bytes, int]:
 
 
 def with_fields(text: bytes, **values: int) -> bytes:
-    """Return a part of an index with other numbers."""
+    """Return a part of an index with the given fields set to new values."""
 
     def field(match: re.Match[bytes]) -> bytes:
         value = b"%d" % values.get(match[1].decode(), int(match[2]))
@@ -74,7 +75,7 @@ def with_fields(text: bytes, **values: int) -> bytes:
 
 
 def truncate(index: Path, number: int, offset: int) -> None:
-    """Remove everything after the write position. number: of the file; offset: in it."""
+    """Remove everything after the write position, which is at `offset` in the queue file with this number."""
     for other, path in queue_files(index).items():
         if other > number:
             path.unlink()
@@ -88,7 +89,7 @@ def queue_files(index: Path) -> dict[int, Path]:
 
 
 def last_records(path: Path, end: int) -> list[int]:
-    """Return the offsets of the last records before an offset; none if the file starts within a record."""
+    """Return the offsets of the last records before `end`, or no offsets if the file starts within a record."""
     data, offsets, offset = path.read_bytes()[:end], [], 0
     while offset < end:
         offsets.append(offset)
@@ -100,7 +101,10 @@ def last_records(path: Path, end: int) -> list[int]:
 
 
 def record_end(data: bytes, offset: int) -> int | None:
-    """Return where the record ends that starts at an offset; None if there is none. Each value has its length."""
+    """Return the end of the record that starts at an offset, or None if no complete record starts there.
+
+    Each value in a record is preceded by its length, which is used to skip it.
+    """
     if not data.startswith(BEGIN, offset):
         return None
     offset += len(BEGIN)

@@ -1,7 +1,8 @@
 """Compare GTID positions of MariaDB.
 
-A position is "DOMAIN-SERVER-SEQUENCE,...", the last transaction of each domain. A history (gtid_binlog_state) has
-the last transaction of each server in each domain. MariaDB's documentation, "Global Transaction ID".
+A position has the format "DOMAIN-SERVER-SEQUENCE,...", and names the last transaction of each domain. A history
+(gtid_binlog_state) names the last transaction of each server in each domain. See MariaDB's documentation, "Global
+Transaction ID".
 """
 
 from collections.abc import Iterable, Mapping
@@ -16,7 +17,7 @@ class Gtid(NamedTuple):
     sequence: int
 
     def __str__(self) -> str:
-        """Return it in the notation of the server."""
+        """Return the GTID in the server's notation, "DOMAIN-SERVER-SEQUENCE"."""
         return f"{self.domain}-{self.server}-{self.sequence}"
 
 
@@ -62,7 +63,7 @@ def contains(history: str, position: str) -> bool:
 
 
 def missing(history: str, other: str) -> tuple[str, ...]:
-    """Return the transactions that are in one history and not in another, as ranges: "1-11-8 to 1-11-9".
+    """Return the transactions that are in `history` and not in `other`, as ranges such as "1-11-8 to 1-11-9".
 
     Sequences of a domain continue from server to server, so the difference starts after the last common one.
     """
@@ -120,8 +121,8 @@ def furthest(positions: Iterable[str]) -> str:
 def history_until(history: str, position: str) -> tuple[str, ...]:
     """Return the part of a history that certainly existed at a position.
 
-    It ends with the position. A server that wrote later transactions is omitted, because its state at that time is
-    unknown.
+    The result ends with the position. A server that wrote transactions after the position is omitted, because the
+    history does not show which of its transactions existed at that time.
     """
     at = {each.domain: each for each in parse(position)}
     before = [each for each in parse(history) if each.domain in at and each.sequence < at[each.domain].sequence]
@@ -132,8 +133,9 @@ def history_until(history: str, position: str) -> tuple[str, ...]:
 def has_all_after(begins: str, first: str, position: str) -> bool:
     """Return whether binary logs have all transactions after a position.
 
-    begins: position at the start of the oldest log; empty if it does not have one, as after a copy. first: the
-    first transaction in that log; empty if there is none.
+    Args:
+        begins: The position at the start of the oldest log. Empty if the log has none, as on a cloned node.
+        first: The first transaction in that log. Empty if there is none.
     """
     reached = last_sequences(position)
     if begins:

@@ -28,7 +28,7 @@ def replica_status(server: Server) -> ReplicaStatus | None:
 
 
 def stored_password(data: str) -> str | None:
-    """Return the password with which a replica logs in to its source. data: its data directory."""
+    """Return the password with which a replica logs in to its source. `data` is the replica's data directory."""
     try:
         with open(os.path.join(data, "master.info"), encoding="utf-8") as handle:
             return handle.read().split("\n")[5]

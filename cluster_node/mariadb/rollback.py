@@ -7,7 +7,8 @@ does not start on such files (MDEV-36025).
 import subprocess
 
 OPTIONS = "--bootstrap", "--plugin-maturity=unknown", "--skip-log-bin", "--tc-heuristic-recover=ROLLBACK"
-# MariaDB 11.8 ends here with code 1. MariaDB 10.11 continues and ends with code 0.
+# After the rollback, MariaDB 11.8 prints this message and exits with code 1. MariaDB 10.11 continues, and exits
+# with code 0.
 ROLLED_BACK = "Please restart without --tc-heuristic-recover"
 
 

@@ -10,7 +10,7 @@ from cluster_node.base.reporter import report
 from cluster_node.memcached.client import session
 from cluster_node.memcached.settings import Settings, read_settings
 
-METRICS = {  # names of statistics (protocol.txt, "General-purpose statistics") by the names of their metrics
+METRICS = {  # maps each metric to its statistic (protocol.txt, "General-purpose statistics")
     "clients": "curr_connections",
     "hits_total": "get_hits",
     "misses_total": "get_misses",
@@ -21,7 +21,7 @@ METRICS = {  # names of statistics (protocol.txt, "General-purpose statistics") 
 
 
 def main() -> None:
-    """Write the metrics again and again."""
+    """Write the metrics periodically."""
     report(sys.argv[2], int(sys.argv[1]), measure)
 
 

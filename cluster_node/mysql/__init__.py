@@ -1,1 +1,1 @@
-"""Positions of MySQL servers, and what programs for both engines use."""
+"""GTID positions of MySQL, and code that programs use for both MySQL and MariaDB."""

@@ -1,7 +1,7 @@
 """The members of a MySQL group, as one of them reports them.
 
-MySQL's manual, "The replication_group_members Table". A member that lost the majority reports itself as ONLINE for
-a while, and the others as UNREACHABLE.
+See MySQL's manual, "The replication_group_members Table". A member that lost the majority still reports itself as
+ONLINE for a while, and the other members as UNREACHABLE.
 """
 
 from collections.abc import Sequence
@@ -12,7 +12,7 @@ PRIMARY = "PRIMARY"
 
 
 class Member(NamedTuple):
-    """A member of the group. own: whether it is the server that was asked."""
+    """A member of the group. `own` says whether it is the server that was queried."""
 
     own: bool
     state: str
@@ -32,5 +32,5 @@ def in_working_group(group: Sequence[Member]) -> bool:
 
 
 def has_majority(size: int, unreachable: int) -> bool:
-    """Return whether a member sees a majority of its group. size: the number of members."""
+    """Return whether a member reaches a majority of a group of `size` members."""
     return 2 * unreachable < size

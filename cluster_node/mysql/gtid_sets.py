@@ -1,6 +1,6 @@
 """Sets of GTIDs, with which MySQL describes transactions.
 
-Format: `UUID:1-7:9, UUID:tag:1-3` (MySQL's manual, "GTID Format and Storage").
+An example of the format is `UUID:1-7:9, UUID:tag:1-3` (MySQL's manual, "GTID Format and Storage").
 """
 
 import re
@@ -56,11 +56,11 @@ class GtidSet:
         )
 
     def compact(self) -> str:
-        """Return it without spaces, for commands, statements and notes."""
+        """Return the set as text without spaces, for use in commands, statements and stored files."""
         return str(self).replace(" ", "")
 
     def of(self, source: str) -> bool:
-        """Return whether it has a transaction of this UUID."""
+        """Return whether the set has a transaction from the server with this UUID."""
         return any(key.split(":")[0] == source.lower() for key in self.parts)
 
 
@@ -92,7 +92,7 @@ def without(rows: Intervals, others: Intervals) -> Intervals:
                 continue
             if begin > first:
                 remaining.append((first, begin - 1))
-            first = end + 1  # noqa: PLW2901  what is left of it
+            first = end + 1  # noqa: PLW2901  the rest of the interval
         if first <= last:
             remaining.append((first, last))
     return tuple(remaining)

@@ -1,7 +1,8 @@
 """Compare transactions of database nodes, for both engines.
 
-MariaDB reports positions and histories (mariadb/gtid.py). MySQL reports sets (gtid_sets.py), which contain colons.
-Of two positions, one always includes the other. Two sets can each have transactions that the other lacks.
+MariaDB reports positions and histories (mariadb/gtid.py). MySQL reports GTID sets (gtid_sets.py), which are
+recognised by their colons. Of two MariaDB positions, one always includes the other. Two MySQL sets can each have
+transactions that the other lacks.
 """
 
 from collections.abc import Iterable, Mapping
@@ -15,7 +16,7 @@ class DivergedError(ValueError):
 
 
 def is_set(*texts: str) -> bool:
-    """Return whether one of these texts is a set of MySQL."""
+    """Return whether any of the texts is a MySQL GTID set."""
     return any(":" in text for text in texts)
 
 
@@ -27,7 +28,7 @@ def contains(history: str, position: str) -> bool:
 
 
 def missing(history: str, other: str) -> tuple[str, ...]:
-    """Return the transactions that are in one history and not in another, by their source."""
+    """Return the transactions that are in `history` and not in `other`, grouped by their source server."""
     if is_set(history, other):
         left = GtidSet.parse(history) - GtidSet.parse(other)
         return tuple(str(GtidSet({source: rows})) for source, rows in sorted(left.parts.items()))
@@ -35,14 +36,14 @@ def missing(history: str, other: str) -> tuple[str, ...]:
 
 
 def distance(ahead: str, behind: str) -> int:
-    """Return the number of transactions that are in one text and not in the other."""
+    """Return the number of transactions that are in `ahead` and not in `behind`."""
     if is_set(ahead, behind):
         return len(GtidSet.parse(ahead) - GtidSet.parse(behind))
     return gtid.distance(ahead, behind)
 
 
 def joined(texts: Iterable[str]) -> str:
-    """Return all applied and received transactions of a node, without spaces, for commands."""
+    """Combine positions, such as a node's applied and received ones, into one position without spaces."""
     all_texts = tuple(texts)
     if is_set(*all_texts):
         return union(map(GtidSet.parse, all_texts)).compact()
@@ -50,7 +51,7 @@ def joined(texts: Iterable[str]) -> str:
 
 
 def furthest(texts: Iterable[str]) -> str:
-    """Return the text that includes all others; the first of equal ones, "" for none. Raises DivergedError."""
+    """Return the first position that includes all others, or "" if none is given. Raises DivergedError."""
     all_texts = tuple(texts)
     if not is_set(*all_texts):
         return gtid.furthest(all_texts)
@@ -62,7 +63,7 @@ def furthest(texts: Iterable[str]) -> str:
 
 
 def divergence(nodes: Mapping[str, str]) -> tuple[str, ...]:
-    """Return a sentence about the missing transactions of each node, if no node has all; otherwise nothing."""
+    """If no node has all transactions, return one sentence per node on what it lacks. Otherwise return ()."""
     try:
         furthest(nodes.values())
     except DivergedError:
@@ -84,9 +85,10 @@ def merged(position: str, other: str) -> str:
 
 
 def in_domain(text: str, domain: int) -> str:
-    """Return the part of a position or a history that all nodes share; of MySQL, the whole set without spaces.
+    """Return the replicated part of a position or a history. For MySQL, that is the whole set, without spaces.
 
-    domain: of replicated transactions. Local transactions of a MariaDB node have another one.
+    `domain` is the GTID domain of replicated transactions. Local transactions of a MariaDB node use another
+    domain.
     """
     return as_set(text).compact() if is_set(text) else gtid.in_domain(text, domain)
 
@@ -97,11 +99,15 @@ def as_set(text: str) -> GtidSet:
 
 
 def is_lost(goal: str, usable: Iterable[str], reported: Iterable[str]) -> bool:
-    """Return whether the database continued without some of the transactions up to a position.
+    """Return whether the database has continued without some of the transactions up to `goal`.
 
-    usable: positions of nodes with recent data; reported: of all nodes. MariaDB uses sequence numbers again: a
-    node that reached them has other transactions. A set of MySQL shows that a node has later transactions, and
-    that no node has the missing ones.
+    The caller has already found that no node can send the changes after `goal`. MariaDB reuses sequence numbers,
+    so a node that has nevertheless reached `goal` has different transactions under those numbers. For MySQL,
+    transactions are lost if no node has all of `goal`, but a usable node has later ones.
+
+    Args:
+        usable: The positions of the nodes that are up to date.
+        reported: The positions of all nodes.
     """
     nodes = tuple(reported)
     if not is_set(goal, *nodes):

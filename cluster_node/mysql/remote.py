@@ -9,10 +9,12 @@ from cluster_node.base.mysql import Server
 
 
 class RemoteServer(Server):
-    """A connection over TLS. The certificate of the server is checked.
+    """A connection over TLS that checks the server's certificate. Raises pymysql.MySQLError or OSError.
 
-    account: name and password. authority: the file with the root certificate. seconds: how long a statement may
-    take. Raises pymysql.MySQLError or OSError.
+    Args:
+        account: The user name and the password.
+        authority: The file with the root certificate.
+        seconds: The time limit for each statement.
     """
 
     def __init__(

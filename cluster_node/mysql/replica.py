@@ -10,8 +10,14 @@ from cluster_node.base.mysql import Server
 class ReplicaStatus:
     """The source of a replica, and its replication threads.
 
-    io, sql: Yes, No or Connecting. errno: the number of the last error. lag: in seconds; None if unknown.
-    received: the position up to which it received changes. by_gtid: whether it finds its position by GTID.
+    Attributes:
+        delay: The configured replication delay in seconds.
+        by_gtid: Whether the replica finds its position by GTID.
+        io: The state of the thread that receives changes: "Yes", "No" or "Connecting".
+        sql: The state of the thread that applies changes: "Yes" or "No".
+        errno: The number of the last error.
+        lag: The replication lag in seconds, or None if it is unknown.
+        received: The position up to which the replica has received changes.
     """
 
     host: str

@@ -15,7 +15,7 @@ def states(
 ) -> tuple[dict[CopySource, State], list[str]]:
     """Return the state of each node of a database, and the errors of nodes that do not answer.
 
-    after: a position. Each state then says whether the node's binary logs have all changes after it.
+    If `after` is a position, each state also says whether the node's binary logs have all changes after it.
     """
     sources = [CopySource(settings, node) for node in database["nodes"]]
     with ThreadPoolExecutor(len(sources)) as pool:

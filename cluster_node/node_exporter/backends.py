@@ -10,7 +10,7 @@ CHECK_SECONDS, THREADS = 2, 8
 
 
 def reachable(servers: Sequence[Mapping[str, Any]]) -> Iterator[Row]:
-    """Yield which servers a balancer without its own health checks (nginx) reaches."""
+    """Yield whether each server is reachable. This is for nginx, which has no health checks of its own."""
     import concurrent.futures  # only when it is needed, since it takes long to load
 
     with concurrent.futures.ThreadPoolExecutor(THREADS) as pool:
@@ -36,9 +36,10 @@ def is_up(server: Mapping[str, Any]) -> bool:
 
 
 def selected(backends: Sequence[Mapping[str, Any]]) -> Iterator[Row]:
-    """Yield the server in use of each backend that uses one at a time.
+    """Yield the active server of each backend that uses only one server at a time.
 
-    It is the only entry of a stick table (haproxy's management guide, 9.3, "show table").
+    The active server is the only entry of the backend's stick table (haproxy's management guide, 9.3, "show
+    table").
     """
     for backend in backends:
         try:

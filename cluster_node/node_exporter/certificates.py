@@ -8,9 +8,10 @@ from cluster_node.base.commands import output
 from cluster_node.base.files import write_atomically
 from cluster_node.node_exporter.metrics import Row, is_current, text
 
-INTERVAL = 300  # seconds; changed certificates are read at once
-SECONDS = 5  # time limit
-# Runs in a process of its own, because the library takes as long to load as all other checks take.
+INTERVAL = 300  # seconds between refreshes; a changed certificate is read immediately
+SECONDS = 5  # time limit for reading the certificates
+# This script runs in a separate process, and only when needed: importing `cryptography` takes as long as all other
+# checks together.
 READ = """
 import os, sys
 from cryptography import x509
@@ -26,7 +27,8 @@ for path in sys.argv[1:]:
 def update(folder: str, path: str, wanted: Sequence[str] = ()) -> None:
     """Write the metrics if a certificate was changed, added or removed, or if they are old.
 
-    wanted: names of the certificates in use; empty for all. Nobody renews the others, which remain in the folder.
+    `wanted` names the certificates in use; if it is empty, all are reported. Unused certificates stay in the
+    folder and are never renewed, so they are left out.
     """
     names = sorted(os.listdir(folder)) if os.path.isdir(folder) else []
     names = [name for name in names if not wanted or name in wanted]
@@ -35,7 +37,7 @@ def update(folder: str, path: str, wanted: Sequence[str] = ()) -> None:
     if is_current(path, INTERVAL, changed):
         return
     metrics = list(rows(paths)) if paths else []
-    if metrics or not paths:  # otherwise the program took too long, and the old metrics remain
+    if metrics or not paths:  # otherwise reading timed out, and the old metrics are kept
         write_atomically(path, text(metrics), durable=False)
 
 

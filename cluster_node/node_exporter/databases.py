@@ -1,4 +1,4 @@
-"""Metrics of the node's database server, as role doorbell reports its state."""
+"""Metrics of the node's database server, from the state that its health check (role doorbell) reports."""
 
 import socket
 from collections.abc import Iterator, Mapping, Sequence
@@ -22,9 +22,9 @@ def rows(databases: Sequence[Mapping[str, Any]]) -> Iterator[Row]:
 
 
 def ask(database: Mapping[str, Any], path: str) -> tuple[int, dict[str, str]]:
-    """Return the HTTP status and the reported state; 0 and nothing if there is no answer.
+    """Return the HTTP status and the reported state, or (0, {}) if there is no answer.
 
-    This is plain HTTP, since the HTTP client of the standard library takes as long to load as all checks take.
+    The request uses a raw socket, because importing http.client takes as long as all checks together.
     """
     try:
         with socket.socket() as connection:

@@ -2,9 +2,9 @@
 
 Usage: metrics SETTINGS
 
-The program checks once and ends, so that it uses no memory between two checks. With a short interval, it stays for
-several checks, because its start takes as long as a check. Metrics of a service that does not answer are left out.
-There is an alert if all are missing.
+The program checks once and exits, so that it uses no memory between checks. If the interval is short, it keeps
+running for several checks, because starting it takes as long as a check. Metrics of a service that does not answer
+are left out. An alert fires if all metrics are missing.
 """
 
 import sys
@@ -17,7 +17,7 @@ from cluster_node.node_exporter import backends, certificates, databases, manage
 from cluster_node.node_exporter.metrics import Row, text
 
 STAY_SECONDS = 15
-FILE_CHECKS = 4  # checks from one check of the managed files to the next; reading them costs as much as all others
+FILE_CHECKS = 4  # managed files are read only every fourth time, as that costs as much as all other checks
 KINDS: Mapping[str, Callable[[Any], Iterable[Row]]] = {
     "units": system.units,
     "clock": system.clock,
@@ -30,7 +30,7 @@ KINDS: Mapping[str, Callable[[Any], Iterable[Row]]] = {
 
 
 def main() -> None:
-    """Check as often as fits into the time. The caller starts the program again after the interval."""
+    """Check repeatedly for up to STAY_SECONDS. systemd starts the program again after the interval."""
     began = time.monotonic()
     settings = read_json(sys.argv[1])
     check(settings)

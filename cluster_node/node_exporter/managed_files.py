@@ -7,13 +7,13 @@ from cluster_node.base.files import read_json, write_atomically
 from cluster_node.node_exporter.metrics import Row, is_current, text
 
 EXCLUSIVE = ("/etc/", "/usr/local/")  # directories with files that no other program changes
-MAX_NAMED = 20  # files with a metric of their own
+MAX_NAMED = 20  # at most this many changed files get a metric with their path
 
 
 def update(record: str, path: str, seconds: float) -> None:
-    """Write the metrics after a run of `cluster`, or if they are older than so many seconds.
+    """Write the metrics to `path` if `cluster` has run since, or if they are older than `seconds`.
 
-    record: file with the digests of all managed files.
+    `record` is the file with the digests of all managed files.
     """
     recorded = os.stat(record).st_mtime if os.path.exists(record) else 0
     if not is_current(path, seconds, recorded):
@@ -23,8 +23,8 @@ def update(record: str, path: str, seconds: float) -> None:
 def rows(record: str) -> Iterator[Row]:
     """Yield the changed files.
 
-    Files on which a container engine has mounted others are left out. So are missing ones, because their role may
-    have been removed.
+    Files that a container engine has replaced with a mount are left out. So are missing files, because their role
+    may have been removed.
     """
     try:
         digests = read_json(record)

@@ -46,6 +46,6 @@ def text(rows: Iterable[Row]) -> str:
 
 
 def is_current(path: str, seconds: float, changed: float) -> bool:
-    """Return whether a file was written after a change, and not longer ago than so many seconds."""
+    """Return whether a file was written after the time `changed`, and within the last `seconds`."""
     written = os.stat(path).st_mtime if os.path.exists(path) else 0
     return changed < written < time.time() < written + seconds

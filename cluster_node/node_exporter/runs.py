@@ -16,7 +16,7 @@ def rows(path: str) -> list[Row]:
 
 
 def of_run(run: Mapping[str, Any]) -> Iterator[Row]:
-    """Yield the metrics of a run. An unprintable character in a label would invalidate all metrics of the node."""
+    """Yield the metrics of a run. Unprintable characters are dropped, as one would invalidate the whole file."""
     import datetime  # only when it is needed, since it takes long to load
 
     names = ("run", "verb", "about", "who", "result")

@@ -11,7 +11,7 @@ SECONDS = 5  # time limit of a command
 
 
 def units(wanted: Sequence[Mapping[str, Any]]) -> Iterator[Row]:
-    """Yield whether the node's units run, and all failed units. To list all units is faster than to query some."""
+    """Yield whether the node's units run, and all failed units. Listing all is faster than querying a few."""
     lines = output("systemctl", "list-units", "--all", "--full", "--no-legend", "--plain", seconds=SECONDS)
     states = {row[0].removesuffix(".service"): row[2] for row in map(str.split, lines.splitlines())}
     for unit in wanted if states else ():
@@ -22,7 +22,7 @@ def units(wanted: Sequence[Mapping[str, Any]]) -> Iterator[Row]:
 
 
 def clock(_: bool) -> Iterator[Row]:
-    """Yield the state of the clock (chronyc(1), `tracking`). Without an answer, it is not synchronised."""
+    """Yield the state of the clock (chronyc(1), `tracking`). No answer counts as not synchronised."""
     row = output("chronyc", "-n", "-c", "tracking", seconds=SECONDS).strip().split(",")
     answered = len(row) >= 14
     yield "clock_synchronised", {}, int(answered and row[13] not in ("Not synchronised", "3"))

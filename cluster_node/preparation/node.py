@@ -1,4 +1,4 @@
-"""Compare a node with the settings of role base, and apply those of the running system.
+"""Compare a node with the settings of role base, and apply those settings that affect the running system.
 
     python3 - look REQUEST     print as JSON the problems that prevent a run, and what differs
     python3 - apply REQUEST    set what differs in the running system, and print a line for each setting
@@ -20,7 +20,8 @@ from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, S
 from functools import partial
 from typing import Any
 
-LEFT_POLICY = "#!/bin/sh\nexit 101\n"  # left by a killed apt task of Ansible; it keeps services from starting
+# A killed apt task of Ansible leaves /usr/sbin/policy-rc.d with this content, which keeps services from starting.
+LEFT_POLICY = "#!/bin/sh\nexit 101\n"
 UNFINISHED = ("half-installed", "unpacked", "half-configured", "triggers-awaited", "triggers-pending")
 BUILT_IN_LOCALES = ("C", "C.utf8", "POSIX")
 UTC = ("UTC", "Etc/UTC", "Universal", "Zulu")
@@ -29,8 +30,8 @@ MB = 1024 * 1024
 MIN_INODES = 5000
 UNIT_FILES = "/etc/systemd/system"
 RECORD = "/var/lib/cluster/files.json"  # all files that cluster has written
-# Units that a node may no longer need, beginning with those that attract clients. Services can declare more with
-# `stop_if_removed`. Role spare handles database servers.
+# Units that are stopped if a node no longer needs them. Those that receive client traffic come first. Services can
+# declare more with `stop_if_removed`. Database servers are not listed, because role spare handles them.
 REMOVABLE = (
     "keepalived", "haproxy", "nginx", "apache2", "garb", "cluster-standby@", "mariadb@",
     "cluster-backup.target", "cluster-backup-source", "cluster-backup-files",
@@ -106,7 +107,7 @@ def run(*words: str) -> tuple[int, str, str]:
 
 
 def disk_problems(needed_mb: int) -> Iterator[str]:
-    """Yield the file systems that are read-only, or have too little free space or too few inodes."""
+    """Yield a message for each file system that is read-only, or is short of space or inodes."""
     seen = set()
     for path in ("/", "/var", "/var/lib/dpkg", "/var/cache/apt/archives", "/tmp"):
         if os.path.isdir(path) and os.stat(path).st_dev not in seen:
@@ -149,7 +150,7 @@ def clock_problems(controller_now: float, tolerance: int) -> Iterator[str]:
 
 
 def package_problems(code: int, message: str) -> Iterator[str]:
-    """Yield a message if there is no dpkg, or if its database cannot be read. code: of dpkg-query."""
+    """Yield a message if dpkg is missing or its database is unreadable. `code` is dpkg-query's exit code."""
     if code == 127:
         yield "This is not Debian or Ubuntu: there is no dpkg. Use a node with a supported system."
     elif code != 0:
@@ -173,7 +174,7 @@ def packages() -> tuple[int, str, Packages]:
 
 
 def repositories(names: Iterable[str]) -> list[str]:
-    """Return the package repositories that cluster has added. names: of the files in sources.list.d."""
+    """Return the package repositories that cluster has added, given the file names in sources.list.d."""
     return sorted(name[len("cluster-") : -len(".sources")] for name in names if REPOSITORY.fullmatch(name))
 
 
@@ -190,13 +191,13 @@ def is_interrupted(listing: Packages) -> bool:
 
 
 def merged_hosts(text: str, hosts: Sequence[Mapping[str, Any]], own_name: str, cluster: str) -> str:
-    """Return the text of /etc/hosts with a block for the cluster. Other lines lose the names of its nodes.
+    """Return the text of /etc/hosts with a block for the cluster. Node names are removed from all other lines.
 
     A node's name must not have another address, such as Debian's 127.0.1.1. A service that listens on the
     address of its name would then be unreachable.
     """
     begin, end = f"# BEGIN cluster {cluster}", f"# END cluster {cluster}"
-    # A node belongs to one cluster. So a block with another name is from before a renaming.
+    # A node belongs to only one cluster, so a block with another name dates from before the cluster was renamed.
     text = re.sub(r"^# BEGIN cluster (\S+)\n.*?^# END cluster \1\n", "", text, flags=re.DOTALL | re.MULTILINE)
     names = {name for host in hosts for name in host["names"]} | {own_name}
     lines = [kept for line in text.splitlines() if (kept := without_names(line, names)) is not None]
@@ -207,7 +208,7 @@ def merged_hosts(text: str, hosts: Sequence[Mapping[str, Any]], own_name: str, c
 
 
 def without_names(line: str, names: Collection[str]) -> str | None:
-    """Return a line of a hosts file without these names, also in capitals; None if it has no others."""
+    """Remove these names from a line of a hosts file, ignoring case. Return None if no name is left."""
     words = line.partition("#")[0].split()
     left = [word for word in words[1:] if word.lower() not in names]
     if len(left) == len(words[1:]):
@@ -218,7 +219,7 @@ def without_names(line: str, names: Collection[str]) -> str | None:
 def merged_keys(text: str, keys: Sequence[str]) -> str:
     """Return the text of authorized_keys with these keys added.
 
-    Other keys remain, except replaced ones of the lab's operator.
+    Other keys are kept, except earlier keys of the lab's operator that a new key replaces.
     """
     wanted = {key.split()[1] for key in keys}
     comments = {" ".join(key.split()[2:]) for key in keys}
@@ -264,7 +265,7 @@ def live_changes(request: Mapping[str, Any]) -> Iterator[Change]:
 
 
 def own_hostname(current: str, wanted: str, hosts: Sequence[Mapping[str, Any]]) -> str:
-    """Return the hostname of this node: the current one if it is one of the node's names, also in capitals."""
+    """Return the current hostname if it is one of the node's names (ignoring case), otherwise `wanted`."""
     names: Sequence[str] = next((host["names"] for host in hosts if wanted in host["names"]), ())
     return current if current.lower() in names else wanted
 
@@ -353,8 +354,9 @@ def generate_locale(name: str) -> None:
 def unneeded_units(needed: Collection[str], more: Sequence[str] = ()) -> list[str]:
     """Return the units that cluster has set up and the node no longer needs.
 
-    needed: units that the node needs; if there are none, nothing is removed. more: units that can be removed
-    besides REMOVABLE.
+    Args:
+        needed: The units that the node needs. If this is empty, no unit is returned.
+        more: Units that may be removed in addition to those in REMOVABLE.
     """
     written = json.loads(read(RECORD) or "{}") if needed else {}
     candidates = [
@@ -365,7 +367,7 @@ def unneeded_units(needed: Collection[str], more: Sequence[str] = ()) -> list[st
 
 
 def instances(unit: str) -> list[str]:
-    """Return the instances of a template unit, or the name of another unit."""
+    """Return the instances of a template unit. For any other unit, return a list with just its name."""
     if not unit.endswith("@"):
         return [unit]
     _, out, _ = run("systemctl", "list-units", "--all", "--plain", "--no-legend", f"{unit}*.service")

@@ -2,8 +2,8 @@
 
 Usage: python3 - PACKAGES [renew]
 
-With `renew`, the program also downloads the package index again, and checks that PACKAGES (JSON) can be
-installed. It prints a line for each change. If the repair fails, it exits with 1 and a message.
+With `renew`, the program also downloads the package index again, and checks that PACKAGES (a JSON list of names)
+can be installed. It prints a line for each change. If the repair fails, it exits with code 1 and a message.
 """
 
 import contextlib
@@ -49,7 +49,7 @@ def main() -> None:
 
 
 def run(*words: str) -> tuple[int, str]:
-    """Run a program without questions. Return its exit code and its error messages."""
+    """Run a program non-interactively. Return its exit code and its error messages."""
     done = subprocess.run(
         words,
         stdin=subprocess.DEVNULL,
@@ -83,12 +83,12 @@ def wait_for_lock() -> None:
 
 @contextlib.contextmanager
 def services_stopped() -> Iterator[None]:
-    """Keep new services from starting before they are configured. Remove this setting if it was left behind."""
+    """Keep newly installed services from starting during the block. A leftover policy-rc.d is removed first."""
     with contextlib.suppress(FileNotFoundError), open(POLICY, encoding="utf-8") as file:
         if file.read() == NO_START:
             os.unlink(POLICY)
             print(f"removed {POLICY}, which an interrupted package installation had left")
-    if os.path.exists(POLICY):  # the policy of the user
+    if os.path.exists(POLICY):  # the user has a policy, which is left alone
         yield
         return
     with open(POLICY, "w", encoding="ascii") as file:

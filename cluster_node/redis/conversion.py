@@ -1,8 +1,8 @@
 """Change a server from Redis to Valkey, or back, with its data.
 
-Redis 7.4 and newer write version 12 of the snapshot format, which Valkey 8 refuses, also from a primary. Without
-hashes whose fields expire, the content is that of version 11. So the old server saves a snapshot with its position
-in the stream of writes. The new one reads it as version 11, and continues from this position.
+Redis 7.4 and newer write version 12 of the snapshot format. Valkey 8 refuses that version, even from a primary.
+Unless there are hashes with expiring fields, the content is the same as in version 11. The old server therefore
+saves a snapshot with its replication offset. The new server reads it as version 11, and continues at that offset.
 """
 
 import os
@@ -15,14 +15,14 @@ from cluster_node.redis.settings import Settings
 from cluster_node.redis.state_files import LOG_FOLDER, SNAPSHOT
 
 NEWER, KNOWN = b"REDIS0012", b"REDIS0011"
-DIGEST = 8  # bytes at the end; zeros are not checked
+DIGEST = 8  # size of the checksum at the end of a snapshot; a checksum of zeros is not verified
 ANSWER_SECONDS, PAUSE_SECONDS = 60.0, 3600
 
 
 def save_for_other_engine(settings: Settings) -> None:
-    """Save a snapshot if this node's server stops, and the other engine starts.
+    """If this node's server is about to be replaced by the other engine, save a snapshot for that engine.
 
-    No later write is accepted, and the log is ended, because it has no position.
+    Writes are paused first. The append-only log is turned off, because it does not record the replication offset.
     """
     with Connection(settings.login, settings.address, settings.port, ANSWER_SECONDS) as server:
         if ("valkey_version" in server.info("server")) != (settings.engine == "valkey"):
@@ -33,7 +33,7 @@ def save_for_other_engine(settings: Settings) -> None:
 
 
 def take_over(settings: Settings) -> None:
-    """Let the engine read all files of the server, also those that the other engine has written."""
+    """Make the server's files readable for the configured engine, even if the other engine wrote them."""
     account, folder = pwd.getpwnam(settings.engine), Path(settings.state)
     for path in (*folder.parent.rglob("*"), folder.parent):
         if path.lstat().st_uid != account.pw_uid:

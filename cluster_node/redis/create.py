@@ -26,7 +26,13 @@ def missing(settings: Settings) -> list[str]:
 
 
 def configuration_state(settings: Settings) -> dict[str, Any]:
-    """Return the missing files, whether the node has data, and the primary that the Sentinels or a file name."""
+    """Return what the role needs to know before it creates the configuration files.
+
+    The result has the keys:
+        missing: The configuration files that this node needs and does not have.
+        used: Whether this node's server has been configured before.
+        primary: The address of the primary according to the Sentinels, or else to this node's Sentinel file.
+    """
     configured = monitored(read_lines(Path(settings.sentinel_state, SENTINEL)))
     return {
         "missing": missing(settings),
@@ -36,7 +42,7 @@ def configuration_state(settings: Settings) -> dict[str, Any]:
 
 
 def create(settings: Settings, chosen: str) -> None:
-    """Write the missing files. chosen: address of the primary."""
+    """Write the missing files. `chosen` is the address of the primary."""
     for path in missing(settings):
         is_server = path.endswith(SERVER)
         lines = following([], settings, chosen) if is_server else watching(settings, chosen)

@@ -1,7 +1,9 @@
-"""Print the cache of this node, as JSON. The arguments are the nodes of the topology.
+"""Print, as JSON, which cache this node already runs. The arguments are the nodes of the topology.
 
-cache: its name, empty if the node runs none; unknown: other nodes of the cache whose server or Sentinel answers;
-passwords: SHA-256 of the accepted passwords of the cluster's own account.
+The output has the keys:
+    cache: The name of the cache, or "" if the node runs none.
+    unknown: The cache's nodes that are not in the topology, but whose server or Sentinel answers.
+    passwords: The SHA-256 digests of the passwords that the account `cluster` accepts.
 """
 
 import json
@@ -25,7 +27,7 @@ def answers(address: str, port: int) -> bool:
 
 
 def passwords() -> "list[str]":
-    """Return the digests in the file with the accounts."""
+    """Return the password digests of the account `cluster` in the server's ACL file."""
     rows = map(str.split, (FOLDER / "server-users.acl").read_text(encoding="utf-8").splitlines())
     return [word[1:] for row in rows if row[:2] == ["user", "cluster"] for word in row if word[0] == "#"]
 

@@ -7,7 +7,8 @@ from pathlib import Path
 from cluster_node.redis.connection import Connection
 from cluster_node.redis.settings import Settings
 
-# The names of these files remain the same, while their content changes.
+# Settings that name certificate files. They are always set again, because the files change while their names do
+# not.
 CERTIFICATE = ("tls-cert-file", "tls-key-file", "tls-ca-cert-file")
 
 
@@ -29,8 +30,8 @@ def lines(path: str) -> Iterator[tuple[str, str]]:
 def apply_settings(settings: Settings) -> None:
     """Apply changed settings, accounts and certificates.
 
-    `appendonly` changes only while the server runs. A server that started with `appendonly yes` and without a log
-    would begin empty, instead of loading its snapshot.
+    `appendonly` is only ever changed on the running server. A server that started with `appendonly yes` but had no
+    append-only log would begin empty instead of loading its snapshot.
     """
     by_name = {**wanted(settings.live), "appendonly": "yes" if settings.append_only else "no"}
     with Connection(settings.login, settings.address, settings.port) as server:
@@ -43,7 +44,7 @@ def apply_settings(settings: Settings) -> None:
 
 
 def apply_accounts(server: Connection, path: str) -> None:
-    """Apply the accounts in a file. ACL LOAD would close all connections, also those of replicas."""
+    """Apply the accounts in an ACL file one by one. ACL LOAD would close all connections, even of replicas."""
     rows = {words[1]: words[2:] for words in map(str.split, Path(path).read_text(encoding="utf-8").splitlines())}
     for name, rights in rows.items():
         server.call("ACL", "SETUSER", name, "reset", *rights)

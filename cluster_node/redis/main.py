@@ -1,11 +1,19 @@
-"""Redis or Valkey on this node: redis STEP [ADDRESS]. Prints JSON, or fails with a reason and exit code 1.
+"""Manage Redis or Valkey on this node. Usage: redis STEP [ADDRESS]
 
-look: print the missing files, and the current primary; create PRIMARY: write the missing files; choose_role:
-before the start, follow the current primary; forget_removed_nodes: remove them from the file of Sentinel;
-shorten_tilt: let Sentinel act again soon after it was blocked; apply_settings: change the running server;
-hand_over: before a stop, make a replica the primary; switch_over [PRIMARY]: make this replica the primary, or any;
-state: print the state of the server and of Sentinel; check_server, check_sentinel: fail if they do not work;
-is_primary: fail if the server is a replica.
+  look                    print the missing configuration files and the current primary
+  create PRIMARY          write the missing configuration files
+  choose_role             before the server starts, configure it to follow the current primary
+  forget_removed_nodes    remove the nodes that left the topology from Sentinel's file
+  shorten_tilt            let Sentinel resume its work soon after it was blocked
+  apply_settings          apply changed settings to the running server
+  hand_over               before the server stops, make a replica the primary
+  switch_over [PRIMARY]   make the replica at that address the primary; without an address, any suitable replica
+  state                   print the state of the server and of Sentinel
+  check_server            fail if the server does not work
+  check_sentinel          fail if Sentinel does not work
+  is_primary              fail if the server is a replica
+
+The result is JSON. On failure, the program prints the reason and exits with code 1.
 """
 
 import json

@@ -13,7 +13,7 @@ from cluster_node.redis.state import node_state
 
 
 def main() -> None:
-    """Write the metrics again and again."""
+    """Write the metrics periodically."""
     seconds, path = int(sys.argv[1]), sys.argv[2]
     settings = read_settings()
     report(path, seconds, lambda: text(settings, node_state(settings)))
@@ -27,7 +27,7 @@ def text(settings: Settings, state: Mapping[str, Any]) -> str:
 
 
 def server_rows(row: Mapping[str, Any] | None) -> Iterator[tuple[str, object]]:
-    """Yield the metrics of a server. row: its state; None if it does not answer."""
+    """Yield the metrics of a server. `row` is its state, or None if it does not answer."""
     yield "up", int(row is not None)
     if row is None:
         return

@@ -7,11 +7,12 @@ from typing import Any
 
 from cluster_node.redis.connection import AnswerError, Client
 
-MOST_KEYS = 1000  # of each numbered database
+MOST_KEYS = 1000  # size of the sample from each numbered database
 MOST_BYTES = 1_000_000  # larger values are left out
-Sample = dict[str, tuple[str, float]]  # by key: the digest of the value, and when the key expires, or 0
+Sample = dict[str, tuple[str, float]]  # maps a key to the digest of its value and its expiry time (0 for none)
 
-# How values are read, by type. The function removes the order in memory, which differs between servers.
+# For each type, the command that reads a value, and a function that normalises the result. That is needed because
+# the order of elements in memory differs between servers.
 READ: Mapping[str, tuple[tuple[object, ...], Callable[[Any], Any]]] = {
     "string": (("GET",), str),
     "list": (("LRANGE", 0, -1), list),

@@ -6,7 +6,7 @@ from cluster_node.base.errors import RefusedError
 from cluster_node.redis.connection import AnswerError, Client
 
 SAVE_SECONDS, PERIOD = 3600.0, 0.2
-# Another process of the server writes the data to a file or a replica.
+# These errors mean that a child process of the server is already writing the data to a file or to a replica.
 BUSY = ("already in progress", "can't BGSAVE right now")
 
 

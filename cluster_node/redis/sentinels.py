@@ -12,14 +12,14 @@ T = TypeVar("T")
 
 
 class View(NamedTuple):
-    """The primary according to one Sentinel. epoch: of the failover that chose it; the highest is the latest."""
+    """The primary according to one Sentinel. `epoch` numbers the failover that chose it; higher is later."""
 
     epoch: int
     primary: str
 
 
 def on_all(addresses: Mapping[str, str], ask: Callable[[str], T]) -> dict[str, T]:
-    """Return the results of `ask` for these addresses, by node. Those that do not answer are left out."""
+    """Call `ask` with each node's address, and return the results by node. Nodes that fail are left out."""
 
     def attempt(address: str) -> T | None:
         try:

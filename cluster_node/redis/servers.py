@@ -10,9 +10,12 @@ from cluster_node.redis.settings import Settings
 class Server:
     """The state of a server.
 
-    follows: address of its primary; empty for a primary. linked: whether it is connected to its primary. synced:
-    whether it has been since it started. offset: position in the stream of writes. replicas: number of connected
-    ones.
+    Attributes:
+        follows: The address of the server's primary, or "" if the server is the primary.
+        linked: Whether the server is connected to its primary.
+        synced: Whether the server has been connected to its primary at some time since it started.
+        offset: The replication offset, which is the server's position in the stream of writes.
+        replicas: The number of connected replicas.
     """
 
     follows: str

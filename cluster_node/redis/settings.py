@@ -14,11 +14,19 @@ SENTINEL_PORT = 26379
 class Settings:
     """Settings of one node of a cache.
 
-    engine: redis or valkey, which is also the account of its processes. address: of this node. servers, sentinels:
-    addresses by node. state: the directory of the server's data and its own configuration; sentinel_state: that of
-    Sentinel. live: the file with the server's settings. append_only: whether it logs all writes. authority: the
-    file with the root certificate. user, passwords: the account of the cluster; the first password is the current
-    one.
+    Attributes:
+        cache: The name of the cache.
+        engine: "redis" or "valkey". This is also the system account of the processes.
+        address: The address of this node.
+        servers: The address of each node with a server, by node name.
+        sentinels: The address of each node with a Sentinel, by node name.
+        state: The directory with the server's data, and the configuration file that the server rewrites.
+        sentinel_state: The directory with the configuration file that Sentinel rewrites.
+        live: The file with the settings that are applied to the running server.
+        append_only: Whether the server writes an append-only log.
+        authority: The file with the root certificate.
+        user: The account with which these programs log in.
+        passwords: The passwords of that account. The first is the current one.
     """
 
     cache: str

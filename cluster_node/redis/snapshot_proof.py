@@ -1,4 +1,4 @@
-"""Test a snapshot of a cache on a backup node."""
+"""Run a restore test ("proof") of a cache's snapshot on a backup node."""
 
 import time
 from pathlib import Path
@@ -8,13 +8,13 @@ from cluster_node.base.files import read_json
 from cluster_node.redis.samples import databases, each_database, sample
 from cluster_node.redis.temporary_server import TemporaryServer
 
-ABOUT = "about.json"  # beside the snapshot: its engine, the needed memory, and values to compare
+ABOUT = "about.json"  # stored next to the snapshot; has the engine, the memory needed, and sampled values
 
 
 def prove(folder: str) -> dict[str, int]:
     """Start a server on a snapshot, and compare the sampled values. Raises RefusedError if one differs.
 
-    Messages name no keys, because these can be secret, such as those of sessions.
+    Messages name no keys, because keys can be secret, for example session ids.
     """
     about = read_json(f"{folder}/{ABOUT}")
     refuse_without_memory(about["memory"])
@@ -38,7 +38,7 @@ def is_wrong(expected: tuple[str, float], found: tuple[str, float] | None, now: 
 
 
 def refuse_without_memory(needed: int) -> None:
-    """Raise RefusedError if this node has not so many bytes of free memory."""
+    """Raise RefusedError if this node has less than `needed` bytes of available memory."""
     rows = dict(line.split(":", 1) for line in Path("/proc/meminfo").read_text(encoding="utf-8").splitlines())
     free = int(rows["MemAvailable"].split()[0]) * 1024
     if free < needed:

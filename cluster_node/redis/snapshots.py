@@ -1,8 +1,8 @@
-"""Snapshots of a cache for backups. Usage: redis-snapshots STEP [FOLDER [TARGET]].
+"""Write, test and restore snapshots of a cache. Usage: redis-snapshots STEP [FOLDER [TARGET]].
 
-The steps are count, write, prove and put (cluster_cli/contract/snapshots.py). A snapshot has the file of the
-server, and digests of some values, which a test compares. `prove` runs on backup nodes, without settings of a
-cache.
+The steps are count, write, prove and put (cluster_cli/contract/snapshots.py). A snapshot consists of the server's
+RDB file and the digests of some values. `prove`, the restore test, compares those digests. It runs on backup
+nodes, which do not have the settings of the cache.
 """
 
 import json
@@ -31,7 +31,7 @@ def count(settings: Settings) -> int:
 
 
 def write(settings: Settings, folder: str) -> None:
-    """Write a snapshot of this node's server to a directory, with some values that did not change meanwhile."""
+    """Write a snapshot to a directory, with digests of sampled values that did not change while it was saved."""
     check_server(settings)
     with Connection(settings.login, settings.address, settings.port, ANSWER_SECONDS) as server:
         keys = {number: some_keys(server) for number in each_database(server, databases(server))}
@@ -55,9 +55,9 @@ def unchanged(before: Sample, after: Sample) -> Sample:
 
 
 def put(settings: Settings, folder: str, target: str) -> None:
-    """Create the files of this node's server below TARGET from a snapshot.
+    """Create the files of this node's server below `target` from a snapshot.
 
-    The directory for the log of writes is empty. So the server loads the snapshot, and begins a new log.
+    The directory for the append-only log is left empty, so the server loads the snapshot and begins a new log.
     """
     state = Path(f"{target}{settings.state}")
     (state / LOG_FOLDER).mkdir(mode=0o750, parents=True)

@@ -8,7 +8,7 @@ from cluster_node.redis.sentinels import has_majority, view
 from cluster_node.redis.servers import read, server
 from cluster_node.redis.settings import Settings
 
-COUNTERS = {  # fields of INFO by the names of their metrics
+COUNTERS = {  # maps each metric to its field in INFO
     "clients": "connected_clients",
     "commands_total": "total_commands_processed",
     "hits_total": "keyspace_hits",

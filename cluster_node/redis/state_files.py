@@ -1,7 +1,8 @@
 """The configuration files that the server and Sentinel rewrite themselves.
 
-They are changed here while the program does not run. Only what the program has found out itself stays. All
-settings are in the files of the cluster, and lines of one engine can be invalid for the other.
+This module changes them only while the server or Sentinel is stopped. It keeps only the state that the process
+recorded itself, such as the current primary. Other lines are dropped: all settings are in the files that the role
+writes, and a line written by one engine can be invalid for the other.
 """
 
 import os
@@ -14,8 +15,9 @@ from cluster_node.redis.settings import Settings
 
 SERVER, SENTINEL = "server.conf", "sentinel.conf"
 SNAPSHOT, LOG_FOLDER = "dump.rdb", "appendonlydir"  # the data
-LOG = "appendonly "  # whether there is a log of writes to read
-FOUND_OUT = ("myid", "monitor", "config-epoch", "leader-epoch", "current-epoch", "known-replica", "known-sentinel")
+LOG = "appendonly "  # begins the line that says whether the server reads an append-only log
+# The directives in which Sentinel records its state.
+RECORDED = ("myid", "monitor", "config-epoch", "leader-epoch", "current-epoch", "known-replica", "known-sentinel")
 
 
 def read_lines(path: Path) -> list[str]:
@@ -24,13 +26,13 @@ def read_lines(path: Path) -> list[str]:
 
 
 def has_log(settings: Settings) -> bool:
-    """Return whether there is a complete log of writes. Without one, a server that reads it would have no data."""
+    """Return whether a complete append-only log exists. A server that expects a missing one starts empty."""
     folder = Path(settings.state)
-    return any((folder / LOG_FOLDER).glob("*.manifest")) or (folder / "appendonly.aof").exists()  # Redis 7, older
+    return any((folder / LOG_FOLDER).glob("*.manifest")) or (folder / "appendonly.aof").exists()  # before Redis 7
 
 
 def write_lines(settings: Settings, path: Path, lines: Iterable[str]) -> None:
-    """Replace a file. It belongs to the account of the server, which replaces it, too."""
+    """Replace a file. The server's account becomes its owner, because the server rewrites it too."""
     account = pwd.getpwnam(settings.engine)
     path.parent.mkdir(mode=0o750, parents=True, exist_ok=True)
     os.chown(path.parent, account.pw_uid, account.pw_gid)
@@ -39,7 +41,7 @@ def write_lines(settings: Settings, path: Path, lines: Iterable[str]) -> None:
 
 
 def following(lines: Sequence[str], settings: Settings, primary: str) -> list[str]:
-    """Return the server's lines with this primary. The primary itself follows no other server."""
+    """Return the configuration lines that make the server follow `primary`, unless it is the primary itself."""
     kept = [line for line in lines if line.startswith(LOG)]
     return kept if primary == settings.address else [*kept, f"replicaof {primary} {settings.port}"]
 
@@ -66,7 +68,7 @@ def current(lines: Iterable[str], settings: Settings) -> Iterator[str]:
     addresses = {"known-replica": settings.servers.values(), "known-sentinel": settings.sentinels.values()}
     for line in lines:
         words = line.split()
-        if words[:1] != ["sentinel"] or words[1] not in FOUND_OUT:
+        if words[:1] != ["sentinel"] or words[1] not in RECORDED:
             continue
         if words[1] == "monitor":
             yield " ".join([*words[:-1], str(settings.quorum)])

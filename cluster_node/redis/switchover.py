@@ -1,7 +1,7 @@
 """Make a replica the primary without losing a write.
 
-With Sentinel alone, the old primary would accept writes until the replica has taken over, and drop them. So
-writes wait during the change, and the old primary follows the new one before it answers them.
+With Sentinel alone, the old primary would accept writes until the replica has taken over, and then drop them.
+Writes are therefore paused during the switchover, and resume only after the old primary follows the new one.
 """
 
 from collections.abc import Iterator, Mapping
@@ -32,9 +32,9 @@ def hand_over(settings: Settings) -> None:
 
 
 def switch_over(settings: Settings, new: str = "") -> str:
-    """Make the server at an address the primary, or the most suitable replica. Return its address.
+    """Make the replica at the address `new` the primary, or else the most suitable one. Return its address.
 
-    Raises RefusedError if that is not possible. Then the old primary continues.
+    Raises RefusedError if that is not possible. The old primary then stays the primary.
     """
     old = primary(settings)
     ready = replicas(settings, old)
@@ -67,7 +67,7 @@ def replicas(settings: Settings, old: str) -> dict[str, str]:
 
 @contextmanager
 def preferred(settings: Settings, new: str) -> Iterator[None]:
-    """Let Sentinel choose this server. new: its address; empty for any."""
+    """Make Sentinel prefer the replica at the address `new` during the block. Do nothing if `new` is empty."""
     if not new:
         yield
         return
@@ -93,7 +93,7 @@ def all_know_priority(settings: Settings, new: str) -> bool:
 
 @contextmanager
 def paused(settings: Settings, address: str) -> Iterator[None]:
-    """Let the writes of a server's clients wait."""
+    """Pause the writes of a server's clients during the block."""
     call(settings, address, "CLIENT", "PAUSE", PAUSE_SECONDS * 1000, "WRITE")
     try:
         yield

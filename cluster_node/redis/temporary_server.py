@@ -1,4 +1,4 @@
-"""A server on restored data. It is reached over a socket file only."""
+"""A temporary server on restored data. It listens only on a Unix socket."""
 
 import math
 import os
@@ -14,7 +14,7 @@ STOP_SECONDS = 60.0
 
 
 class TemporaryServer:
-    """A server on the snapshot in a directory, until the end of the block. engine: redis or valkey."""
+    """Runs a server on the snapshot in `folder` until the end of the block. `engine` is "redis" or "valkey"."""
 
     def __init__(self, engine: str, folder: str) -> None:
         self.engine, self.folder, self.socket = engine, folder, f"{folder}/socket"
@@ -37,7 +37,7 @@ class TemporaryServer:
         stop(self.process, STOP_SECONDS)
 
     def connect(self) -> Client | None:
-        """Return a connection; None if the server does not answer yet, or loads the data."""
+        """Return a connection, or None if the server does not answer yet or is still loading the data."""
         if not os.path.exists(self.socket):
             return None
         connected = socket.socket(socket.AF_UNIX)
@@ -51,7 +51,7 @@ class TemporaryServer:
         return client
 
     def why_not_started(self) -> str:
-        """Return why it did not start, with the last line of its log."""
+        """Return why the server did not start, with the last line of its log."""
         try:
             with open(f"{self.folder}/log", encoding="utf-8", errors="replace") as file:
                 last = (file.read().strip().splitlines() or ["its log is empty"])[-1]

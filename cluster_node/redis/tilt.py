@@ -1,18 +1,19 @@
-"""The pause of a Sentinel after it was blocked, for example by a busy disk ("tilt")."""
+"""Shorten TILT mode, the pause that Sentinel takes after it was blocked, for example by a busy disk."""
 
 from contextlib import suppress
 
 from cluster_node.redis.connection import AnswerError, Connection
 from cluster_node.redis.settings import SENTINEL_PORT, Settings
 
-# Longer than the time after which a server counts as down, so that Sentinel first hears from all again.
+# This is longer than the time after which a server counts as down, so that Sentinel hears from all servers before
+# it acts again.
 TILT_MILLISECONDS = 4000
 
 
 def shorten_tilt(settings: Settings) -> None:
-    """Let this node's Sentinel act again after four seconds. By default, it replaces no primary for 30 seconds.
+    """Make this node's Sentinel leave TILT mode after four seconds. By default, it does no failover for 30 s.
 
-    The setting has no place in its configuration file. Redis 6 does not have it.
+    The setting cannot be put in Sentinel's configuration file. Redis 6 does not have it, so an error is ignored.
     """
     with Connection(settings.login, settings.address, SENTINEL_PORT) as sentinel, suppress(AnswerError):
         sentinel.call("SENTINEL", "DEBUG", "tilt-period", TILT_MILLISECONDS)

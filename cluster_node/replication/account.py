@@ -13,8 +13,8 @@ from cluster_node.replication.writes import promote
 def update_account() -> dict[str, str]:
     """Give the account its current passwords and privileges.
 
-    A change that waits for an acknowledgement prevents all logins to MySQL, also those of replicas. So without
-    replicas, the account is changed while the server is closed.
+    In MySQL, an account change that waits for a replica's acknowledgement blocks all logins, including those of
+    replicas. A primary without replicas is therefore made read-only while the account is changed.
     """
     settings = read_settings()
     statements = list(engine().account_statements(service.connect(), settings))
@@ -35,9 +35,10 @@ def update_account() -> dict[str, str]:
 
 
 def stop_writes_without_replicas() -> bool:
-    """Close a primary without replicas, and return whether it was one.
+    """If this node is a primary without replicas, restart its server read-only. Return whether it was restarted.
 
-    Its commits would wait forever, and other statements for them. Their clients get no answer, as before.
+    Its commits would wait forever, and other statements would wait for them. The clients of those commits were
+    getting no answer anyway.
     """
     deadline = time.monotonic() + RECONNECT_SECONDS
     while is_primary_without_replicas():

@@ -8,7 +8,7 @@ from cluster_node.replication import paths, service
 from cluster_node.replication.engines import engine
 from cluster_node.replication.settings import read_settings
 
-STUCK_SECONDS = 60  # without any progress
+STUCK_SECONDS = 60  # time without progress after which waiting fails
 
 
 def apply_up_to(position: str) -> dict[str, str]:
@@ -20,7 +20,8 @@ def apply_up_to(position: str) -> dict[str, str]:
 def catch_up(server: Server, position: str, deadline: float | None = None) -> None:
     """Wait until everything up to a position is applied, as long as there is progress.
 
-    deadline: of time.monotonic(). Raises RefusedError after it, without progress, or if the replica stopped.
+    `deadline` is a value of time.monotonic(). Raises RefusedError if the deadline passes, if there is no progress
+    for STUCK_SECONDS, or if the replica has stopped applying changes.
     """
     errors = apply_now_if_delayed(server, position)
     before, since = None, time.monotonic()
@@ -43,7 +44,7 @@ def catch_up(server: Server, position: str, deadline: float | None = None) -> No
 
 
 def apply_now_if_delayed(server: Server, position: str) -> str:
-    """End the delay of a node that has not reached a position yet. Return the errors."""
+    """If a delayed replica has not reached the position yet, turn its delay off. Return any error messages."""
     source = engine().replica_status(server)
     if not source or not source.delay or engine().includes(server, position):
         return ""

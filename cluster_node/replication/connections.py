@@ -13,7 +13,7 @@ from cluster_node.replication import service
 from cluster_node.replication.engines import engine
 from cluster_node.replication.settings import Settings, read_settings
 
-RECONNECT_SECONDS = 5  # in which a replica that lost its connection is back
+RECONNECT_SECONDS = 5  # time that a replica needs to reconnect after it lost its connection
 
 
 def end_sessions() -> None:
@@ -42,9 +42,9 @@ def unknown_replicas(server: Server, settings: Settings) -> Iterator[tuple[int, 
 def disconnect_unknown_replicas() -> dict[str, Any]:
     """Disconnect replicas that are not in the topology.
 
-    Raises RefusedError if one reconnects, which proves that it is alive: it may be the only server that
-    acknowledged a write, and a failover would not ask it. The connection of a node that died stays open for a
-    quarter of an hour.
+    Raises RefusedError if one reconnects, which shows that it is still running. Such a replica is dangerous: it
+    may be the only server that acknowledged a write, yet a failover would not consider it. An open connection
+    alone shows nothing, because that of a dead node stays open for a quarter of an hour.
     """
     server, settings = service.connect(), read_settings()
     replicas = list(unknown_replicas(server, settings))

@@ -9,13 +9,19 @@ from cluster_node.replication import paths
 
 
 def report(size: int, expected: int, step: str) -> None:
-    """Record the progress. size, expected: in bytes. step: copying, preparing, starting or done."""
+    """Record the progress of a copy.
+
+    Args:
+        size: The number of bytes received so far.
+        expected: The expected total in bytes.
+        step: "copying", "preparing", "starting" or "done".
+    """
     os.makedirs(paths.RUN, exist_ok=True)
     write_atomically(progress_file(), json.dumps({"bytes": size, "of": expected, "doing": step}))
 
 
 def progress() -> dict[str, Any]:
-    """Return the progress of the last copy: bytes, of, doing. Empty if there was none since the node started."""
+    """Return the last progress as {bytes, of, doing} (see `report`), or {} if there was no copy since boot."""
     try:
         report: dict[str, Any] = read_json(progress_file())
     except FileNotFoundError:

@@ -1,4 +1,4 @@
-"""Apply changes with a delay, or not at all."""
+"""Delay the applying of changes on a replica, or hold (pause) it altogether."""
 
 import os
 from contextlib import suppress
@@ -15,7 +15,7 @@ CATCH_UP_SECONDS = 10
 
 
 def set_delay() -> dict[str, str]:
-    """Set the delay of the topology. A replica without a delay first applies what it has received."""
+    """Set the delay that the topology specifies. A replica that had no delay first applies what it received."""
     server, wanted = service.connect(), read_settings().delay
     source = engine().replica_status(server)
     if source is None or source.delay == wanted or paths.is_held():

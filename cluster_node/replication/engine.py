@@ -1,4 +1,4 @@
-"""What replication needs of an engine. MariaDB and MySQL implement it."""
+"""The interface that replication needs from a database engine. MariaDB and MySQL implement it."""
 
 from abc import ABC, abstractmethod
 from collections.abc import Iterator, Sequence
@@ -16,25 +16,26 @@ class Engine(ABC):
 
     unit: ClassVar[str]
     fence: ClassVar[str]  # a configuration file that keeps the server read-only
-    internal_accounts: ClassVar[tuple[str, ...]]  # their sessions are not ended
+    internal_accounts: ClassVar[tuple[str, ...]]  # accounts whose sessions are never killed
 
-    start: ClassVar[str]
+    # The remaining attributes are SQL statements.
+    start: ClassVar[str]  # starts replication
     stop: ClassVar[str]
     start_applying: ClassVar[str]
     stop_applying: ClassVar[str]
     stop_receiving: ClassVar[str]
     forget_source: ClassVar[str]
-    kill: ClassVar[str]  # followed by the number of a connection
+    kill: ClassVar[str]  # kills a connection; the connection's id is appended
 
-    close: ClassVar[str]  # stops writes
-    open: ClassVar[str]
-    let_root_write: ClassVar[str]  # while applications cannot
-    wait_for_replicas: ClassVar[Sequence[str]]  # statements
+    close: ClassVar[str]  # makes the server read-only
+    open: ClassVar[str]  # makes the server writable
+    let_root_write: ClassVar[str]  # lets root write while applications still cannot
+    wait_for_replicas: ClassVar[Sequence[str]]  # make commits wait for a replica's acknowledgement
     stop_waiting_for_replicas: ClassVar[Sequence[str]]
 
     @abstractmethod
     def state(self, server: Server) -> dict[str, Any]:
-        """Return what any server reports (replication_node.NodeState in cluster_cli)."""
+        """Return the state that both engines report (replication_node.NodeState in cluster_cli)."""
 
     @abstractmethod
     def replica_status(self, server: Server) -> ReplicaStatus | None:
@@ -78,7 +79,7 @@ class Engine(ABC):
 
     @abstractmethod
     def extra_transactions(self, server: Server, settings: Settings, node: str) -> str:
-        """Return transactions that another node lacks, if replication from it would not fail because of them.
+        """Return the transactions that this server has and `node` lacks, unless the engine detects that itself.
 
         Raises pymysql.MySQLError if the node does not answer.
         """
@@ -97,11 +98,11 @@ class Engine(ABC):
 
     @abstractmethod
     def apply_without_delay(self, server: Server) -> str:
-        """Apply everything received now, and receive nothing. Return the errors."""
+        """Apply all received changes immediately, and receive no new ones. Return any error messages."""
 
     @abstractmethod
     def resume(self, server: Server, source: ReplicaStatus) -> dict[str, Any]:
-        """Start replication after a start of the server. Return the output of the program."""
+        """Start replication after the server has started. Return the result that the step prints."""
 
     @abstractmethod
     def account_statements(self, server: Server, settings: Settings) -> Iterator[Statement]:

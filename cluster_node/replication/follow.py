@@ -21,7 +21,8 @@ def follow(node: str) -> dict[str, str]:
     settings = read_settings()
     paths.refuse_if_held(settings.node)
     if not service.connect().value("SELECT @@read_only"):
-        # Read-only mode would acknowledge commits that still wait for a replica.
+        # Kill the server instead of making it read-only, which would acknowledge commits that still wait for a
+        # replica.
         service.kill()
         service.start()
     server = service.connect()
@@ -38,13 +39,13 @@ def follow(node: str) -> dict[str, str]:
 
 
 def refuse_extra_transactions(server: Server, settings: Settings, node: str) -> None:
-    """Raise RefusedError if the other node lacks transactions, and replication would not fail because of that."""
+    """Raise RefusedError if this server has transactions that `node` lacks, and the engine would not notice."""
     if extra := extra_transactions(server, settings, node):
         raise RefusedError(f"it has transactions that {node} lacks: {extra}. Next: cluster rejoin {settings.node}")
 
 
 def extra_transactions(server: Server, settings: Settings, node: str) -> str:
-    """Return the transactions that the other node lacks. It may be restarting, for example to send a copy."""
+    """Return the transactions that `node` lacks. Retry for a while, because its server may be restarting."""
     deadline = time.monotonic() + CONNECT_SECONDS
     while True:
         try:

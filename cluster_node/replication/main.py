@@ -1,7 +1,28 @@
-"""Replication on this node: replication STEP [ARGUMENT ...]. Prints JSON, or fails with a reason and exit code 1.
+"""Manage replication on this node. Usage: replication STEP [ARGUMENT ...]
 
-look; start; make; adopt; account; promote [POSITION [SECONDS]]; apply POSITION; close; cut; open; stop_receiving;
-follow NODE; delay; hold; release; halt; healthy; wake; give NODE; receive DONOR SOURCE; progress.
+  look                           report the state of this node
+  start                          start the server, read-only
+  make                           create a new, empty database
+  adopt                          accept writes with the data that the server had before `cluster` managed it
+  account                        update the account for replication
+  promote [POSITION [SECONDS]]   apply all changes up to POSITION, then become the primary
+  apply POSITION                 apply all changes up to POSITION
+  close                          stop accepting writes
+  open                           accept writes again after `close`
+  cut                            disconnect replicas that are not in the topology
+  stop_receiving                 stop receiving changes, but keep applying them
+  follow NODE                    replicate from NODE
+  delay                          set the replication delay that the topology specifies
+  hold                           stop applying changes, but keep receiving them
+  release                        apply changes again after `hold`
+  halt                           kill the server
+  healthy                        fail if this replica does not work
+  wake                           resume replication after the server has started
+  give NODE                      send a copy of all data to NODE
+  receive DONOR SOURCE           replace the data with a copy from DONOR, then replicate from SOURCE
+  progress                       report the progress of a copy to this node
+
+The result is JSON. On failure, the program prints the reason and exits with code 1.
 """
 
 from collections.abc import Callable, Mapping

@@ -21,7 +21,7 @@ def is_disposable() -> bool:
 
 
 def new_folder() -> str:
-    """Return a directory beside the data directory, to which the old data can move."""
+    """Return a new path next to the data directory, to which the old data can be moved."""
     return f"{paths.DATA}.before-{time.strftime('%Y%m%dT%H%M%S')}"
 
 

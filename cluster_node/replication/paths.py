@@ -7,7 +7,7 @@ from cluster_node.base.errors import RefusedError
 
 DATA = "/var/lib/mysql"
 RUN = "/run/cluster"
-# An operator stopped this node from applying changes, also after a restart.
+# This file exists while an operator has stopped this node from applying changes. The hold survives a restart.
 HELD = "/var/lib/cluster/replication-held"
 NO_REPLICATION = replication.NO_REPLICATION
 

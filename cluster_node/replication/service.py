@@ -12,13 +12,14 @@ from cluster_node.base.mysql import Server
 from cluster_node.replication import paths
 from cluster_node.replication.engines import engine
 
-START_SECONDS = 1800  # the recovery of much data
-# The server is not there, or ended during the query (MySQL's manual, "Client Error Message Reference").
+START_SECONDS = 1800  # crash recovery of a large database can take this long
+# Client errors for a server that is unreachable, or that exited during the query (MySQL's manual, "Client Error
+# Message Reference").
 UNAVAILABLE = (2003, 2006, 2013)
 
 
 def connect(seconds: float = 60) -> Server:
-    """Return a connection as root. seconds: how long a statement may take."""
+    """Return a connection as root. `seconds` is the time limit for each statement."""
     return Server(seconds=seconds)
 
 
@@ -48,7 +49,7 @@ def restart() -> None:
 
 
 def shut_down() -> None:
-    """End the server in order. Writing its data may take longer than systemd would wait."""
+    """Shut the server down cleanly. This bypasses systemd, whose timeout may be too short to flush the data."""
     with suppress(pymysql.OperationalError):  # the server ends the connection
         connect().execute("SHUTDOWN")
     while unit_state() in ("active", "deactivating"):
@@ -56,7 +57,7 @@ def shut_down() -> None:
 
 
 def kill() -> None:
-    """End the server at once. A shutdown in order could report unacknowledged commits as done to clients."""
+    """Kill the server. A clean shutdown could report commits to clients that no replica has acknowledged."""
     systemctl("kill", "--signal=KILL", engine().unit)
     systemctl("stop", engine().unit)  # systemd would start it again
     systemctl("reset-failed", engine().unit)
@@ -68,7 +69,7 @@ def unit_state() -> str:
 
 
 def wait_until_answers(seconds: float = START_SECONDS) -> Server:
-    """Return a connection once the server accepts one. Raises RefusedError after a timeout, or if it ended."""
+    """Return a connection once the server accepts one. Raises RefusedError on a timeout, or if it exits."""
     deadline = time.monotonic() + seconds
     while True:
         try:

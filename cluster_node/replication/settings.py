@@ -13,10 +13,16 @@ SETTINGS_FILE = "/etc/cluster/replication.json"
 class Settings:
     """Settings of one node of a database.
 
-    engine: mariadb or mysql. addresses: of all nodes, by name. certificate: the directory with this node's
-    certificate. authority: the file with the root certificate. user, passwords: the account for replication; the
-    first password is the current one. followers: addresses of servers that replicate from the nodes but are not
-    nodes. delay: in seconds.
+    Attributes:
+        engine: "mariadb" or "mysql".
+        node: The name of this node.
+        addresses: The address of each node of the database, by node name.
+        certificate: The directory with this node's certificate.
+        authority: The file with the root certificate.
+        user: The account for replication.
+        passwords: The passwords of that account. The first is the current one.
+        followers: The addresses of other servers that may replicate from the database, such as standbys.
+        delay: The replication delay of this node in seconds.
     """
 
     engine: str

@@ -66,7 +66,10 @@ def replica_state(server: Server, source: ReplicaStatus) -> dict[str, Any]:
 
 
 def schemas(server: Server) -> set[str]:
-    """Return the schemas of users. Packages create an empty one with the name `test`."""
+    """Return the schemas with user data.
+
+    The schema `test`, which packages create, counts only if it has tables.
+    """
     names = {row["Database"] for row in server.rows("SHOW DATABASES")} - SYSTEM_SCHEMAS
     tables = "SELECT 1 FROM information_schema.tables WHERE table_schema = 'test' LIMIT 1"
     return names if "test" in names and server.rows(tables) else names - {"test"}

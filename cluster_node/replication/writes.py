@@ -15,13 +15,13 @@ from cluster_node.replication.catch_up import catch_up
 from cluster_node.replication.connections import end_sessions
 from cluster_node.replication.engines import engine
 
-GRACE_SECONDS = 1.0  # for statements that run when writes are stopped
+GRACE_SECONDS = 1.0  # time that running statements get to finish when writes are stopped
 CLOSE_SECONDS = 8
-STOP_SECONDS = 5  # for a replica to stop in order
+STOP_SECONDS = 5  # time that a replica gets to stop replicating cleanly
 
 
 def create() -> None:
-    """Create an empty database. Only for a database without any data."""
+    """Create an empty database. Call this only if no node of the database has data."""
     if paths.is_empty():
         engine().initialize()
     service.start()
@@ -29,7 +29,7 @@ def create() -> None:
 
 
 def adopt() -> dict[str, str]:
-    """Take writes with the data that the server had before the cluster. No replica acknowledges them yet."""
+    """Accept writes with the data that the server had before `cluster` managed it. No replica is awaited yet."""
     if not engine().is_configured(service.connect()):
         service.restart()
     open_unless_fenced(service.wait_until_answers())
@@ -55,7 +55,7 @@ def close() -> dict[str, str]:
 
 
 def end_sessions_until(closed: threading.Event) -> None:
-    """End sessions again and again, so that a long statement does not delay the others."""
+    """Keep ending client sessions until `closed` is set, so that a long statement cannot block the others."""
     while not closed.wait(GRACE_SECONDS):
         end_sessions()
 
@@ -63,7 +63,7 @@ def end_sessions_until(closed: threading.Event) -> None:
 def promote(after: str = "", seconds: str = "") -> dict[str, str]:
     """Take writes, once everything up to the position `after` is applied. Return the position.
 
-    seconds: how long that may take; without limit if empty.
+    `seconds` is the time limit for applying those changes. If it is empty, there is no limit.
     """
     server = service.connect()
     if after:
@@ -92,9 +92,9 @@ def open_unless_fenced(server: Server) -> None:
 def stop_replicating() -> Server:
     """Remove the source of a replica. Return a new connection.
 
-    A replica of MySQL that stopped receiving in the middle of a large transaction waits a minute for the rest
-    ("deferring to exit until the group completion"). Its server is killed instead, and applies nothing after the
-    start.
+    A MySQL replica that stopped receiving in the middle of a large transaction waits a minute for the rest
+    ("deferring to exit until the group completion"). To avoid that wait, its server is killed, and restarted with
+    replication turned off.
     """
     try:
         service.connect(STOP_SECONDS).execute(engine().stop)

@@ -1,6 +1,6 @@
 """Check the mount points of shares on this node.
 
-Usage: look PATHS. PATHS is a JSON object with the share of each path.
+Usage: look PATHS. PATHS is a JSON object that maps each mount point to the name of its share.
 
 The result is a JSON object. `problems` has a sentence for each path that cannot be used, with the next step in
 parentheses. `leftovers` are the units of shares that the node no longer mounts.
@@ -13,7 +13,7 @@ from collections.abc import Iterable, Mapping
 
 UNITS = "/etc/systemd/system"
 MARK = "# Written by cluster for a share."  # the first line of the units
-SHOWN = 3  # files in a message
+SHOWN = 3  # a message names at most this many files
 OTHER = "use another path"
 
 
@@ -56,13 +56,13 @@ def sources() -> dict[str, str]:
 
 
 def leftovers(wanted: Iterable[str]) -> list[str]:
-    """Return the units of shares that are mounted at other paths."""
+    """Return the mount units of shares whose mount point is not among the wanted paths."""
     places = {f"Where={path}" for path in wanted}
     return [name for name in sorted(os.listdir(UNITS)) if name.endswith(".mount") and is_leftover(name, places)]
 
 
 def is_leftover(unit: str, places: set[str]) -> bool:
-    """Return whether a unit belongs to a share and has none of these lines."""
+    """Return whether a unit mounts a share, and has none of the wanted "Where=PATH" lines in `places`."""
     try:
         with open(os.path.join(UNITS, unit), encoding="utf-8", errors="replace") as file:
             lines = file.read().splitlines()

@@ -1,7 +1,7 @@
-"""Mounts of shares on this node: share-mounts STEP.
+"""Manage the mounts of shares on this node. Usage: share-mounts STEP
 
-keep: mount shares again when needed, and write metrics, until the service stops; state: print as JSON which
-shares are mounted.
+keep    until the service stops, remount shares when needed and write metrics
+state   print as JSON which shares are mounted
 """
 
 import contextlib
@@ -40,7 +40,7 @@ def mounts() -> Mapping[str, Mapping[str, str]]:
 
 
 def keep(lost: set[str]) -> None:
-    """Mount the shares that are not mounted, and write the metrics. lost: see `mount`."""
+    """Mount the shares that are not mounted, and write the metrics. See `mount` for the argument `lost`."""
     rows = {}
     for share, row in mounts().items():
         if not is_mounted(row["path"]):
@@ -67,12 +67,12 @@ def clients() -> list[list[str]]:
 
 
 def mount(path: str, unit: str, lost: set[str]) -> None:
-    """Mount a share. If that fails, remove its empty directory.
+    """Mount a share. If that fails, remove the empty mount point.
 
-    Otherwise, programs could write to the directory, and a backup would have no files.
+    If the directory stayed, programs could write to the local disk, and a backup would find no files.
 
-    lost: units whose client died, until their share is mounted again. Then the services that need it restart,
-    because their open files belong to the old mount.
+    `lost` holds the mount units whose GlusterFS client died, until they are mounted again. The services that need
+    such a share are then restarted, because their open files belong to the old mount.
     """
     if path in sources():
         lost.add(unit)
@@ -90,7 +90,7 @@ def mount(path: str, unit: str, lost: set[str]) -> None:
 def detach(path: str) -> None:
     """Remove a mount whose client died, even if programs use it.
 
-    Stopping its unit would also stop the services that need it, and nothing would start them again. systemd runs
-    the command, because this service must not unmount anything itself.
+    Stopping the mount unit instead would also stop the services that need it, and nothing would start them again.
+    umount runs through systemd-run, because this service is not permitted to unmount anything itself.
     """
     output("systemd-run", "--quiet", "--collect", "--service-type=oneshot", "umount", "--lazy", path)

@@ -1,1 +1,1 @@
-"""Nodes that can replace a node of a database."""
+"""Programs for spare nodes, which stand ready to replace a node of a database."""

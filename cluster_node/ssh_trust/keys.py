@@ -2,8 +2,13 @@
 
 Usage: python3 - REQUEST
 
-REQUEST is a JSON object: user, make (create missing keys), over_ssh (whether Ansible uses SSH), and revoked
-(ids of certificates whose key is replaced). Prints a JSON object. Private keys never leave the node.
+The program prints a JSON object. Private keys never leave the node.
+
+REQUEST is a JSON object with the keys:
+    user: The account that nodes use for SSH between each other.
+    make: Whether to create missing keys.
+    over_ssh: Whether Ansible reaches this node over SSH.
+    revoked: The ids of revoked certificates. A key with such a certificate is replaced.
 """
 
 import grp
@@ -84,7 +89,7 @@ def make_keys(request: Mapping[str, Any], key: str) -> list[str]:
 
 
 def make_user_key(user: str, key: str) -> None:
-    """Create the key as the user, because root would follow a link that the user has placed there."""
+    """Create the key as the user. If root did it, a symbolic link placed by the user could redirect the write."""
     folder = os.path.dirname(key)
     if not os.path.isdir(folder):
         run("runuser", "-u", user, "--", "mkdir", "-m", "700", folder)
@@ -93,7 +98,7 @@ def make_user_key(user: str, key: str) -> None:
 
 
 def is_revoked(key: str, revoked: Collection[str]) -> bool:
-    """Return whether the certificate of a key is revoked. Somebody else may have the key."""
+    """Return whether the certificate of a key is revoked, which means that the key may be compromised."""
     words = ["ssh-keygen", "-Lf", f"{key}-cert.pub"]
     shown = subprocess.run(words, capture_output=True, text=True, check=False).stdout
     match = re.search(r'^\s*Key ID: "(.*)"$', shown, re.MULTILINE)
@@ -148,7 +153,13 @@ def sshd() -> str:
 
 
 def socket_activation() -> str:
-    """Return how systemd starts sshd: `no` socket, `shared` (at the first connection), or `each` connection."""
+    """Return how systemd starts sshd.
+
+    The result is one of:
+        no: There is no socket activation.
+        shared: One sshd starts at the first connection.
+        each: A separate sshd starts for each connection.
+    """
     shown = run("systemctl", "show", "ssh.socket", "-p", "ActiveState,Accept").split()
     if "ActiveState=active" not in shown:
         return "no"

@@ -1,1 +1,4 @@
-"""Delayed copies of databases of MariaDB, each in a server of its own."""
+"""Programs for a standby node. It keeps a delayed replica, called a "copy", of each MariaDB database.
+
+Each copy runs in a separate database server.
+"""

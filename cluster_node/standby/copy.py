@@ -18,7 +18,7 @@ from cluster_node.standby.receive import receive
 
 
 def copy(name: str, again: str = "") -> dict[str, Any]:
-    """Create a copy if there is none. again: any text replaces an existing one."""
+    """Create the copy of a database if there is none. If `again` is not empty, replace an existing copy."""
     node_settings = settings.read_settings()
     wanted = settings.database(node_settings, name)
     if settings.has_copy(name) and not again:

@@ -1,7 +1,7 @@
 """Control the replication of a copy: its source, its delay and its password.
 
-A copy may lose received changes at any time. It receives them again, from the position that it applied (MariaDB's
-documentation, "Global Transaction ID").
+A copy does not need to preserve changes that it has received but not applied. It requests them again, starting at
+its applied position (MariaDB's documentation, "Global Transaction ID").
 """
 
 import os
@@ -35,7 +35,7 @@ CHECK_SECONDS = 5.0
 
 
 def follow(name: str) -> None:
-    """Check one copy again and again, and print each change."""
+    """Check one copy in an endless loop, and print each change."""
     settings, experience, printed = read_settings(), Experience(), ""
     wanted = database(settings, name)
     while True:
@@ -72,7 +72,7 @@ def check(server: Server, settings: Settings, wanted: Database, experience: Expe
 def applied_position(server: Server, wanted: Database) -> str:
     """Return the position of the copy, without local transactions of nodes.
 
-    A new copy has it in a file until it replicates for the first time.
+    Until a new copy replicates for the first time, its position is read from a file.
     """
     try:
         applied = read_json(new_copy_file(wanted["name"]))["position"]

@@ -16,8 +16,8 @@ PAUSE_SECONDS = 0.5
 def hold(name: str) -> dict[str, str]:
     """Stop applying changes, also after a restart, and continue to receive them. Return the position.
 
-    The service of the copy may have decided to start replication just before the file existed. So it is stopped
-    twice.
+    The copy's follow service may have decided to start replication just before the hold file was created. The SQL
+    thread is therefore stopped a second time, after a pause.
     """
     Path(hold_file(name)).touch()
     with connect(name) as server:

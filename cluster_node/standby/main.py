@@ -1,7 +1,15 @@
-"""Copies of databases on a standby: standby STEP [DATABASE ...]. Prints JSON, or exits with code 1 and a reason.
+"""Manage the delayed copies of databases on a standby. Usage: standby STEP [DATABASE ...]
 
-look; copy DATABASE [again]; progress DATABASE; follow DATABASE; healthy DATABASE; hold DATABASE; release DATABASE;
-end_others.
+  look                    report the state of all copies
+  copy DATABASE [again]   create the copy; with `again`, replace an existing one
+  progress DATABASE       report the progress of `copy`
+  follow DATABASE         keep the copy replicating, until the service stops
+  healthy DATABASE        fail if the copy does not replicate, or has the wrong delay
+  hold DATABASE           stop applying changes, but keep receiving them
+  release DATABASE        apply changes again after `hold`
+  end_others              stop the copies of databases that are no longer in the settings
+
+The result is JSON. On failure, the program prints the reason and exits with code 1.
 """
 
 from collections.abc import Callable, Mapping

@@ -9,12 +9,12 @@ from cluster_node.standby import settings
 
 
 def report(name: str, size: int, step: str) -> None:
-    """Record the progress. size: in bytes. step: copying, preparing or done."""
+    """Record that `size` bytes were received. `step` is "copying", "preparing" or "done"."""
     write_atomically(progress_file(name), json.dumps({"bytes": size, "doing": step}))
 
 
 def progress(name: str) -> dict[str, Any]:
-    """Return the progress of the last copy: bytes, doing. Empty if there was none since the node started."""
+    """Return the last progress as {bytes, doing} (see `report`), or {} if there was no copy since boot."""
     try:
         report: dict[str, Any] = read_json(progress_file(name))
     except FileNotFoundError:

@@ -52,7 +52,7 @@ def end_process(process: subprocess.Popen[bytes]) -> str:
     """Close the input of a process, and wait until it ends. Return its last errors."""
     assert process.stdin
     assert process.stderr
-    with suppress(BrokenPipeError):  # it ended before
+    with suppress(BrokenPipeError):  # the process has already exited
         process.stdin.close()
     errors = process.stderr.read().decode(errors="replace").strip()[-300:]
     process.wait()

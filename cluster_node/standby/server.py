@@ -7,9 +7,11 @@ from cluster_node.base.mysql import Server
 
 
 def connect(name: str, seconds: float = 30) -> Server:
-    """Return a connection as the account of this process: root, or that of the server.
+    """Connect to the server of a copy, as the system account of this process (root or mysql).
 
-    name: of the database. seconds: how long a statement may take.
+    Args:
+        name: The name of the database.
+        seconds: The time limit for each statement.
     """
     return Server(f"/run/mysqld/{name}.sock", account=pwd.getpwuid(os.geteuid()).pw_name, seconds=seconds)
 

@@ -24,7 +24,7 @@ def database(settings: Settings, name: str) -> Database:
     """Return the settings of one database. Raises RefusedError if this node has no copy of it."""
     databases: dict[str, Database] = {each["name"]: each for each in settings["databases"]}
     if name not in databases:
-        raise RefusedError(f'this node is no standby of "{name}", but of {", ".join(databases) or "no database"}')
+        raise RefusedError(f'this node has no copy of "{name}"; it has: {", ".join(databases) or "no database"}')
     return databases[name]
 
 

@@ -7,12 +7,12 @@ from cluster_node.base.copy_source import CopySource
 from cluster_node.mysql.replica import ReplicaStatus
 from cluster_node.mysql.source_selection import State, continuing
 
-SILENT_SECONDS = 10.0  # without an answer of the source, until another node is chosen
-AVOID_SECONDS = 60.0  # in which a source that failed is not chosen again, if there is another one
+SILENT_SECONDS = 10.0  # another node is chosen if the source does not answer for this long
+AVOID_SECONDS = 60.0  # for this long, other sources are preferred to one that failed
 
 
 class Experience:
-    """Remembers when the source last answered, and which sources failed. clock: in seconds."""
+    """Remembers when the source last answered, and which sources failed. `clock` returns the time in seconds."""
 
     def __init__(self, clock: Callable[[], float] = time.monotonic) -> None:
         self.clock, self.last_answer = clock, clock()
@@ -30,7 +30,7 @@ class Experience:
         return self.clock() - self.last_answer > SILENT_SECONDS
 
     def avoid(self, address: str) -> None:
-        """Prefer other sources for a while. The next one gets the same time to answer."""
+        """Prefer other sources for a while, and restart the timer so that the next source gets its full time."""
         self.avoided[address] = self.clock() + AVOID_SECONDS
         self.last_answer = self.clock()
 
@@ -42,11 +42,15 @@ class Experience:
 def best_source(
     current: ReplicaStatus | None, nodes: Mapping[CopySource, State], position: str, experience: Experience
 ) -> CopySource | None:
-    """Return the best source: the current one, unless it fails, or is the primary and a replica is available.
+    """Return the best source, or None if no node has all transactions of the copy.
 
-    nodes: the state of each. position: of the copy. A node whose binary logs begin after it, because the node
-    itself got a copy, is used only if no other one is left. The result is None if no node has all transactions of
-    the copy.
+    The current source is kept, unless it fails, or it is the primary and a replica is available. A node whose
+    binary logs begin after the copy's position, for example because it was cloned, is the last resort.
+
+    Args:
+        current: The copy's replication status, which names its current source.
+        nodes: The state of each node of the database.
+        position: The position of the copy.
     """
     candidates = continuing(nodes, position)
     candidates = [each for each in candidates if nodes[each].get("reaches_back", True)] or candidates

@@ -1,4 +1,4 @@
-"""The state of the copies, for the cluster and for Prometheus."""
+"""The state of the copies, for `cluster status` and for Prometheus."""
 
 from collections.abc import Mapping
 from typing import Any
@@ -20,7 +20,7 @@ def states() -> dict[str, State]:
 
 
 def state(wanted: Database) -> State:
-    """Return the state of one copy. `wanted` in it is the delay of the topology, and `why` an error."""
+    """Return the state of one copy. In the result, `wanted` is the configured delay, and `why` is an error."""
     name = wanted["name"]
     stopped = {"running": False, "copied": has_copy(name), "held": is_held(name), "wanted": wanted["delay"]}
     try:
@@ -45,12 +45,12 @@ def state(wanted: Database) -> State:
 
 
 def replicates(copy: Mapping[str, Any]) -> bool:
-    """Return whether a copy receives changes, and applies them after its delay. copy: its state."""
+    """Return whether a copy's state shows that it receives changes, and applies them after its delay."""
     return bool(copy["running"] and copy.get("io") == copy.get("sql") == "Yes")
 
 
 def check_health(name: str) -> State:
-    """Raise RefusedError if a copy does not replicate, or has a wrong delay. A held one only has to receive."""
+    """Raise RefusedError if a copy does not replicate, or has a wrong delay. A held copy only has to receive."""
     copy = state(database(read_settings(), name))
     if copy["held"] and copy.get("io") == "Yes":
         return {}

@@ -1,12 +1,12 @@
 """List and install updates of Debian packages. The argument is a JSON request, and the output is a JSON answer.
 
     {"step": "list"}                                     the available updates
-    {"step": "install", "versions": {"nginx": "1.2"}}    install these versions, also older ones
+    {"step": "install", "versions": {"nginx": "1.2"}}    install these versions, even if they are older
     {"step": "release", "old": "bookworm", "new": "trixie"}    upgrade the whole system to a new Debian release
 
-The installation runs in a systemd unit of its own, so that it continues if the connection is lost. The next
-request waits until the previous one and its installation have ended. Changed configuration files are kept, and
-nothing is asked.
+The installation runs in a separate systemd unit, so that it continues if the connection is lost. The next request
+waits until the previous request and its installation have ended. Changed configuration files are kept, and apt
+asks no questions.
 """
 
 import json
@@ -30,12 +30,14 @@ APT = (
     *("apt-get", "--yes", "--quiet", "-o", "DPkg::Lock::Timeout=600"),
     *("-o", "Dpkg::Options::=--force-confdef", "-o", "Dpkg::Options::=--force-confold"),
 )
-# The output of apt-get --simulate: Inst nginx [1.0] (1.1 Debian-Security:12/stable-security [amd64])
+# Matches a line of apt-get --simulate, for example: Inst nginx [1.0] (1.1 Debian-Security:12/stable-security
+# [amd64])
 UPDATE = re.compile(r"^Inst (\S+) \[([^\]]+)\] \((\S+) (.*) \[\S+\]\)", re.MULTILINE)
 REMOVAL = re.compile(r"^Remv (\S+)", re.MULTILINE)
 REBOOT = "/run/reboot-required"
-UNFINISHED = "/var/lib/cluster/release-upgrade"  # the new release, until all its packages are installed
-# The package sources of the old release, as JSON. The file exists until packages of the new one may be installed.
+UNFINISHED = "/var/lib/cluster/release-upgrade"  # names the new release until all its packages are installed
+# This file saves the package sources of the old release as JSON. It is deleted just before the first new package
+# is installed.
 SOURCES_BEFORE = "/var/lib/cluster/release-upgrade-sources"
 LOCK = "/run/cluster-upgrade.lock"  # held during a request
 FREE_GB = 5  # a new release downloads and unpacks most packages of the system
@@ -72,7 +74,7 @@ def updates() -> dict[str, object]:
     """Return the updates of all installed packages, after reading the package lists of the mirrors."""
     run(["apt-get", "--quiet=2", "-o", "DPkg::Lock::Timeout=60", "update"])
     held = run(["apt-mark", "showhold"]).split()
-    # Without the holds, the output also has the versions of the held packages.
+    # With --ignore-hold, the output also has the new versions of held packages.
     found = parsed(run(["apt-get", "--simulate", "--with-new-pkgs", "--ignore-hold", "upgrade"]), held)
     known = versions_on_mirrors([str(row["name"]) for row in found])
     rows = [{**row, "returnable": (row["name"], row["old"]) in known} for row in found]
@@ -158,7 +160,7 @@ def refuse_full_disk() -> None:
 def refuse_removals() -> None:
     """Raise UpgradeError if the new release would remove packages that were installed on purpose.
 
-    Libraries are replaced by packages with other names.
+    Libraries are ignored, because a new release replaces them with packages of other names.
     """
     removed = REMOVAL.findall(run(["apt-get", "--simulate", "full-upgrade"]))
     chosen = set(run(["apt-mark", "showmanual"]).split())
@@ -186,7 +188,7 @@ def read(path: str) -> str:
 
 
 def write(path: str, text: str) -> None:
-    """Write a file, and wait until it is on the disk. Only root can read a new one: sources can have passwords."""
+    """Write a file and flush it to disk. A new file is readable only by root, as sources can have passwords."""
     with open(path, "w", encoding="utf-8", errors="surrogateescape", opener=partial(os.open, mode=0o600)) as file:
         file.write(text)
         file.flush()
@@ -194,7 +196,7 @@ def write(path: str, text: str) -> None:
 
 
 def complete_interrupted() -> None:
-    """Complete an installation that was interrupted. If a package fails, another version of it may work."""
+    """Complete an interrupted installation. A failure is ignored, as the version to be installed may work."""
     with suppress(UpgradeError):
         in_unit(["dpkg", "--configure", "-a", "--force-confdef", "--force-confold"])
 

@@ -1,7 +1,7 @@
 """Accounts of applications, and their rights on keys.
 
-ZooKeeper has no list of accounts: a right names the account and a hash of its password. Rights on a key do not
-extend to those below it, which belong to the application that creates them.
+ZooKeeper has no list of accounts: each ACL entry ("right") names an account and a hash of its password. Rights on
+a key do not extend to the keys below it, which belong to the application that creates them.
 """
 
 import json
@@ -14,7 +14,7 @@ from cluster_node.zookeeper.client import NO_KEY, ROOT, Client, ZooKeeperError
 from cluster_node.zookeeper.membership import log_in
 from cluster_node.zookeeper.messages import ALL, EVERYONE_READS, Right, identity
 
-RECORD = "/cluster"  # has the keys whose rights the cluster manages
+RECORD = "/cluster"  # this key lists the keys whose rights the cluster manages
 Rights = dict[str, set[Right]]  # by key
 Change = tuple[str, Callable[[], object]]
 
@@ -22,7 +22,8 @@ Change = tuple[str, Callable[[], object]]
 def update(mode: str = "") -> dict[str, Any]:
     """Create the keys of the accounts in the settings, and correct their rights. Return the changes.
 
-    Keys of removed accounts are kept for root. mode: with --check, only list the changes.
+    The keys of removed accounts are kept, and only root can access them. If `mode` is "--check", the changes are
+    only listed.
     """
     settings, done = server.settings_of_node(), []
     with log_in(settings) as cluster:
@@ -69,7 +70,7 @@ def owner(account: str, password: str) -> Right:
 
 
 def parents(key: str) -> list[str]:
-    """Return the keys above a key, without the top."""
+    """Return the ancestors of a key, without the root key "/"."""
     names = key.strip("/").split("/")
     return ["/" + "/".join(names[:count]) for count in range(1, len(names))]
 

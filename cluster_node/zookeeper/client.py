@@ -20,7 +20,7 @@ ROOT = "root"
 CREATE, DELETE, GET, SET, GET_RIGHTS, SET_RIGHTS, CHILDREN, RECONFIGURE, LOG_IN, COUNT, END = (
     1, 2, 4, 5, 6, 7, 8, 16, 100, 104, -11,
 )  # fmt: skip
-LOGIN_NUMBER = -4  # of the request
+LOGIN_NUMBER = -4  # the fixed request number (xid) of a login
 NO_ANSWER, NOT_READY, BUSY, NO_RIGHT, NO_KEY = 0, -13, -14, -102, -101
 REASONS = {
     NOT_READY: "the new members have no majority that is up to date",
@@ -31,7 +31,7 @@ REASONS = {
 
 
 class ZooKeeperError(RefusedError):
-    """A failed request. code: that of ZooKeeper; NO_ANSWER if the member did not answer."""
+    """A request failed. `code` is ZooKeeper's error code, or NO_ANSWER if the member did not answer."""
 
     def __init__(self, reason: str, code: int = NO_ANSWER) -> None:
         super().__init__(reason)
@@ -39,9 +39,11 @@ class ZooKeeperError(RefusedError):
 
 
 class Client:
-    """A session with one member, which must have a majority. settings: those of this node; node: of the member.
+    """A session with one member, which must have a majority. All methods raise ZooKeeperError.
 
-    All methods raise ZooKeeperError.
+    Args:
+        settings: The settings of the node that runs this program.
+        node: The name of the member to connect to.
     """
 
     def __init__(self, settings: Mapping[str, Any], node: str, seconds: float = SECONDS) -> None:
@@ -59,7 +61,7 @@ class Client:
     def __exit__(
         self, kind: type[BaseException] | None, error: BaseException | None, trace: TracebackType | None
     ) -> None:
-        with suppress(OSError):  # then the server ends the session after some seconds
+        with suppress(OSError):  # if this fails, the server ends the session after a few seconds
             self.send(packed(next(self.numbers), END))
         self.socket.close()
 
@@ -68,7 +70,7 @@ class Client:
         self.call(LOG_IN, 0, "digest", f"{account}:{password}", number=LOGIN_NUMBER)
 
     def call(self, operation: int, *fields: bool | int | str | bytes | None, number: int = 0) -> Answer:
-        """Return the answer to a request. number: of the request; by default the next one."""
+        """Send a request and return its answer. `number` is the request number, by default the next one."""
         number = number or next(self.numbers)
         try:
             self.send(packed(number, operation, *fields))
@@ -77,7 +79,7 @@ class Client:
                 answer = Answer(self.receive())
         except OSError as error:
             raise ZooKeeperError(f"ZooKeeper on {self.node} does not answer: {error}") from error
-        answer.number("q")  # of the last change
+        answer.number("q")  # skips the id of the last transaction (zxid)
         if code := answer.number():
             raise ZooKeeperError(f"ZooKeeper on {self.node}: {REASONS.get(code, f'error {code}')}", code)
         return answer
@@ -124,7 +126,7 @@ class Client:
         return self.read(length)
 
     def read(self, length: int) -> bytes:
-        """Return so many bytes."""
+        """Read exactly `length` bytes."""
         data = b""
         while len(data) < length:
             if not (part := self.socket.recv(length - len(data))):
@@ -143,7 +145,7 @@ def connect(settings: Mapping[str, Any], node: str, seconds: float) -> ssl.SSLSo
 def statistics(settings: Mapping[str, Any], node: str, seconds: float = SECONDS) -> dict[str, str]:
     """Return the statistics of a member: mntr in "ZooKeeper Administrator's Guide", "The Four Letter Words".
 
-    There are none without a majority. Raises ZooKeeperError if the member does not answer.
+    The result is empty if the member has no majority. Raises ZooKeeperError if the member does not answer.
     """
     data = b""
     try:

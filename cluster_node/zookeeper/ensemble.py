@@ -7,7 +7,7 @@ from cluster_node.zookeeper.client import ELECTION_PORT, PEER_PORT, RECONFIGURE,
 
 Members = Mapping[int, str]  # addresses by number
 KEY = "/zookeeper/config"
-MOST = 254  # numbers; a part of each session's number
+MOST = 254  # the highest member number; it is limited because it becomes one byte of each session id
 LINE = re.compile(r"^server\.(\d+)=([^:]+):", re.MULTILINE)
 ANY_VERSION = b"\xff" * 8
 
@@ -37,6 +37,6 @@ def replace(cluster: Client, members: Members) -> None:
 
 
 def new_number(members: Members) -> int:
-    """Return a number that no member has, and if possible none had: a former one could still run."""
+    """Return a free member number. Prefer one that was never used, as a former member could still be running."""
     highest = max(members)
     return highest + 1 if highest < MOST else min(set(range(1, MOST)) - members.keys())

@@ -3,7 +3,7 @@
 from pathlib import Path
 
 FOLDER = "/usr/share/java"
-# The archive of ZooKeeper names the others that it needs, except these.
+# ZooKeeper's JAR file refers to most of its dependencies itself. The others are listed here.
 ARCHIVES = (
     "zookeeper", "netty-codec", "netty-resolver", "netty-transport-native-unix-common", "slf4j-simple",
 )  # fmt: skip
@@ -12,7 +12,7 @@ LOG = "-Dorg.slf4j.simpleLogger"
 
 
 def command(configuration: str | Path, megabytes: int) -> list[str]:
-    """Return the command. megabytes: memory for data and requests."""
+    """Return the command that runs the server with a Java heap of `megabytes`."""
     return [
         "/usr/bin/java",
         f"-Xmx{megabytes}m",

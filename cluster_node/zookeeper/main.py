@@ -1,7 +1,21 @@
-"""ZooKeeper on this node: zookeeper STEP. Prints JSON, or fails with a reason and exit code 1.
+"""Manage ZooKeeper on this node. Usage: zookeeper STEP
 
-look; begin; start; prepare; run MEGABYTES; withdraw; join; trim; accounts [--check]; retire; retire_if_removed;
-status; healthy; leads.
+  look                 report the state of this node
+  begin                start a new ensemble together with all other nodes
+  start                start this member with its existing data
+  prepare              write the configuration before the server starts
+  run MEGABYTES        run the server with a Java heap of that size
+  withdraw             do nothing; the step exists because etcd needs it
+  join                 add this node to the ensemble
+  trim                 remove the members that are not in the topology
+  accounts [--check]   update the accounts; with --check, only list the changes
+  retire               take this member out of service, and rename its data
+  retire_if_removed    retire this member if the other members have removed it
+  status               report the state of this member for `cluster status`
+  healthy              fail unless this member reaches a majority
+  leads                fail unless this member is the leader
+
+The result is JSON. On failure, the program prints the reason and exits with code 1.
 """
 
 from collections.abc import Callable, Mapping
@@ -16,7 +30,7 @@ STEPS: Mapping[str, Callable[..., dict[str, Any] | None]] = {
     "start": membership.start,
     "prepare": server.prepare,
     "run": server.run,
-    "withdraw": lambda: None,  # a new member replaces the lost one in one step
+    "withdraw": lambda: None,  # not needed: `join` replaces the lost member in one step
     "join": membership.join,
     "trim": membership.trim,
     "accounts": accounts.update,

@@ -17,8 +17,11 @@ LEAST_MEMBERS = 2  # so that each write is on two nodes
 def look() -> dict[str, Any]:
     """Return the state of this node, and whether it finds an ensemble with a majority.
 
-    holds: whether it has the data of a member. votes: whether it works as a member. former: whether there are
-    members that are not in the topology.
+    The result has the keys:
+        holds: Whether this node has the data of a member.
+        votes: Whether this node works as a voting member.
+        cluster: Whether any node reaches a majority.
+        former: Whether the ensemble has members that are not in the topology.
     """
     settings = server.settings_of_node()
     node = working_node(settings)
@@ -37,13 +40,13 @@ def look() -> dict[str, Any]:
 
 
 def working_node(settings: Mapping[str, Any]) -> str:
-    """Return a node with a majority, if possible this one; empty if there is none."""
+    """Return a node that reaches a majority, preferably this node, or "" if there is none."""
     nodes = sorted(settings["addresses"], key=lambda name: name != settings["node"])
     return next((node for node in nodes if server.works(settings, node)), "")
 
 
 def log_in(settings: Mapping[str, Any]) -> Client:
-    """Return a session with all rights at a working member. Raises RefusedError after some time without one."""
+    """Return a root session with a working member. Raises RefusedError if none appears in time."""
     deadline = time.monotonic() + CHANGE_SECONDS
     while True:
         try:
@@ -51,7 +54,7 @@ def log_in(settings: Mapping[str, Any]) -> Client:
                 cluster = Client(settings, node, CHANGE_SECONDS)
                 cluster.log_in(ROOT, settings["password"])
                 return cluster
-        except ZooKeeperError:  # there is a new leader
+        except ZooKeeperError:  # for example because the leader has just changed
             if time.monotonic() > deadline:
                 raise
         if time.monotonic() > deadline:
@@ -80,10 +83,12 @@ def start() -> None:
 
 
 def join() -> dict[str, Any]:
-    """Add this node to the ensemble, when it has all data. It replaces a member that is not in the topology.
+    """Add this node to the ensemble once it has received all data.
 
-    If this node was a member before, it gets another number, since the writes that it had confirmed are lost.
-    aside: new path of old data; empty if there was none.
+    It replaces a member that is not in the topology, if there is one. If this node was a member before, it gets a
+    new member number, because it has lost the writes that it had confirmed.
+
+    In the result, `aside` is the path to which old data was moved, or "" if there was none.
     """
     settings = server.settings_of_node()
     aside, address = server.set_aside(), settings["addresses"][settings["node"]]
@@ -143,7 +148,7 @@ def former(settings: Mapping[str, Any], members: ensemble.Members) -> list[int]:
 
 
 def change(settings: Mapping[str, Any], joining: ensemble.Members, leaving: list[int]) -> None:
-    """Add and remove members in one step. It is repeated until they have changed. Raises ZooKeeperError."""
+    """Add and remove members in one step. Retry until the change is visible. Raises ZooKeeperError."""
     deadline = time.monotonic() + CHANGE_SECONDS
     while True:
         try:

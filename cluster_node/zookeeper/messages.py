@@ -10,7 +10,13 @@ READ, ALL = 1, 31  # rights
 
 
 class Right(NamedTuple):
-    """The rights of an account. scheme, account: such as digest, NAME:HASH."""
+    """An ACL entry.
+
+    Attributes:
+        rights: The permissions as a bit mask, for example READ or ALL.
+        scheme: The authentication scheme, for example "digest".
+        account: The identity in that scheme. For "digest", it has the format "NAME:HASH".
+    """
 
     rights: int
     scheme: str
@@ -21,7 +27,7 @@ EVERYONE_READS = Right(READ, "world", "anyone")
 
 
 def identity(account: str, password: str) -> str:
-    """Return the name of an account in rights, with the hash of its password."""
+    """Return the identity of an account in an ACL, in the format "NAME:HASH"."""
     digest = hashlib.sha1(f"{account}:{password}".encode(), usedforsecurity=False).digest()
     return f"{account}:{base64.b64encode(digest).decode()}"
 
@@ -33,7 +39,7 @@ class Answer:
         self.data, self.position = data, 0
 
     def number(self, kind: str = "i") -> int:
-        """Return a number. kind: i for 32 bits, q for 64."""
+        """Read a number. `kind` is "i" for 32 bits, or "q" for 64 bits."""
         [found] = struct.unpack_from(f">{kind}", self.data, self.position)
         self.position += struct.calcsize(f">{kind}")
         return int(found)

@@ -8,7 +8,7 @@ from cluster_node.base.files import write_atomically
 from cluster_node.zookeeper.client import ZooKeeperError, statistics
 from cluster_node.zookeeper.server import settings_of_node
 
-METRICS = {  # names of statistics by the names of their metrics
+METRICS = {  # maps each metric to its name in ZooKeeper's statistics
     "keys": "zk_znode_count",
     "data_bytes": "zk_approximate_data_size",
     "connections": "zk_num_alive_connections",
@@ -19,7 +19,7 @@ KEY_BYTES = 400  # memory that a key needs besides its name and value
 
 
 def main() -> None:
-    """Write the metrics again and again."""
+    """Write the metrics periodically."""
     seconds, path = int(sys.argv[1]), sys.argv[2]
     settings = settings_of_node()
     while True:
@@ -32,7 +32,7 @@ def main() -> None:
 
 
 def text(service: str, memory_megabytes: int, found: Mapping[str, str]) -> str:
-    """Return the metrics in the text format of Prometheus. memory_megabytes: of the server."""
+    """Return the metrics in the text format of Prometheus. `memory_megabytes` is the server's heap size."""
     state = found.get("zk_server_state")
     rows: dict[str, object] = {"majority": int(state is not None), "leader": int(state == "leader")}
     rows |= {name: found[key] for name, key in METRICS.items() if key in found}

@@ -9,7 +9,7 @@ from cluster_node.zookeeper.client import COUNT, NO_KEY, Client, ZooKeeperError
 
 MOST = 1000
 OWN = "/zookeeper"  # keys of ZooKeeper itself
-Sample = dict[str, tuple[str, int]]  # a digest of the value, and the number of its last change, by key
+Sample = dict[str, tuple[str, int]]  # maps a key to the digest of its value and the zxid of its last change
 
 
 def count(server: Client) -> int:

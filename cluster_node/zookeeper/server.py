@@ -20,7 +20,7 @@ DATA = FOLDER / "data"
 # ZooKeeper changes this file when its members change. The unit adds the settings of the role before each start.
 CONFIGURATION = DATA / "configuration/zoo.cfg"
 NUMBER, MEMBERS = DATA / "myid", DATA / "configuration/members"
-# The ensemble was never complete, so no application has used it.
+# While this file exists, the ensemble has never been complete, so no application has used it.
 INCOMPLETE = FOLDER / "incomplete"
 # The unit starts only with data, or with this file. Otherwise, nodes that lost their data would start a new
 # ensemble.
@@ -43,13 +43,13 @@ def prepare() -> None:
 
 
 def run(megabytes: str) -> None:
-    """Become the server."""
+    """Replace this process with the server."""
     words = java.command(CONFIGURATION, int(megabytes))
     os.execv(words[0], words)
 
 
 def start_first(number: int, members: ensemble.Members) -> None:
-    """Start the server without data. number: of this member."""
+    """Start the server without data, as the member with this number."""
     os.makedirs(FIRST_START.parent, exist_ok=True)
     FIRST_START.touch()
     write_members(DATA, number, members)
@@ -57,7 +57,7 @@ def start_first(number: int, members: ensemble.Members) -> None:
 
 
 def write_members(data: Path, number: int, members: ensemble.Members) -> None:
-    """Write the members to a data directory, which will be DATA. number: of this member."""
+    """Write this member's number and the member list to `data`, which is DATA or will be moved there."""
     (data / CONFIGURATION.relative_to(DATA)).parent.mkdir(parents=True, exist_ok=True)
     write_atomically(data / NUMBER.relative_to(DATA), f"{number}\n")
     write_atomically(data / MEMBERS.relative_to(DATA), ensemble.text_of(members))
@@ -87,12 +87,12 @@ def set_aside() -> str:
 
 
 def retire() -> None:
-    """End the service on this node."""
+    """Take ZooKeeper on this node out of service."""
     data_unit.retire(UNIT, DATA, *OTHERS, stopped=False)
 
 
 def retire_if_removed() -> None:
-    """End the service on this node if the other members removed it. A new member is added after its start."""
+    """Retire this member if the other members removed it. A joining member, not yet listed, is left alone."""
     try:
         number = int(NUMBER.read_text(encoding="utf-8"))
         changed = CONFIGURATION.read_text(encoding="utf-8").partition("dynamicConfigFile=")[2].split()[0]

@@ -1,7 +1,8 @@
-"""Snapshots of a service for backups. Usage: zookeeper-snapshots STEP [FOLDER [TARGET]].
+"""Write, test and restore snapshots of ZooKeeper. Usage: zookeeper-snapshots STEP [FOLDER [TARGET]].
 
-The steps are count, write, prove and put (cluster_cli/contract/snapshots.py). A snapshot has files of one member:
-ZooKeeper's own snapshots, which it writes while data changes, and the logs that complete them.
+The steps are count, write, prove (the restore test) and put (cluster_cli/contract/snapshots.py). A snapshot
+consists of one member's files: ZooKeeper's own snapshot files, which it writes while data changes, and the
+transaction logs that make them consistent.
 """
 
 import json
@@ -21,8 +22,8 @@ from cluster_node.zookeeper.server import DATA, settings_of_node, write_members
 from cluster_node.zookeeper.temporary_server import TemporaryServer
 
 FILES, ABOUT = "version-2", "about.json"
-EPOCHS = ("acceptedEpoch", "currentEpoch")  # files with the number of the last leader
-ELECTIONS = 10  # more than there are while the service stops for a restore
+EPOCHS = ("acceptedEpoch", "currentEpoch")  # files with the epoch, which numbers the leader elections
+ELECTIONS = 10  # a restore adds this to the epoch; fewer elections happen while the service is being stopped
 SECONDS = 60.0
 
 
@@ -41,7 +42,7 @@ def count() -> int:
 
 
 def write(folder: str) -> None:
-    """Copy the files of this member to a directory, with some values that did not change meanwhile."""
+    """Copy this member's files to a directory, with digests of sampled values that did not change meanwhile."""
     with here() as member:
         before = samples.sample(member, samples.some_keys(member))
         copy = Path(folder, FILES)
@@ -58,7 +59,7 @@ def write(folder: str) -> None:
 
 
 def needed(names: Iterable[str]) -> list[str]:
-    """Return the last two snapshots, as the last one may be incomplete, and the logs since the first one."""
+    """Return the last two snapshot files (the last may be incomplete), and the logs since the older one."""
     files = sorted((int(name.split(".")[1], 16), name) for name in names if name.startswith(("snapshot.", "log.")))
     kept = [file for file in files if file[1].startswith("snapshot.")][-2:]
     logs = [file for file in files if file[1].startswith("log.")]
@@ -67,7 +68,7 @@ def needed(names: Iterable[str]) -> list[str]:
 
 
 def epoch(folder: Path) -> int:
-    """Return the highest number of a leader in a directory."""
+    """Return the highest epoch that the files in a directory record."""
     found = [folder / name for name in EPOCHS]
     return max((int(path.read_text(encoding="utf-8")) for path in found if path.exists()), default=0)
 
@@ -84,9 +85,9 @@ def prove(folder: str) -> dict[str, int]:
 
 
 def put(folder: str, target: str) -> None:
-    """Create the data of this member below TARGET from a snapshot. All members begin a new ensemble with it.
+    """Create this member's data below `target` from a snapshot. The restored members form a new ensemble.
 
-    The next leader gets a higher number than all before. Otherwise, clients would reject it.
+    The next leader gets a higher epoch than all earlier ones. Otherwise, clients would reject it.
     """
     data = Path(f"{target}{DATA}")
     write_members(data, *new_members(settings_of_node()))

@@ -25,6 +25,6 @@ def healthy() -> None:
 
 
 def leads() -> None:
-    """Raise RefusedError unless this member is the leader, which is restarted last."""
+    """Raise RefusedError unless this member is the leader. A rolling restart uses this to take the leader last."""
     if status()["state"] != "leader":
         raise RefusedError("this member is not the leader")

@@ -1,4 +1,4 @@
-"""A server on a restored snapshot. It accepts only connections with a key that exists as long as the server."""
+"""A temporary server on a restored snapshot. Clients need a TLS key that is created just for this server."""
 
 import secrets
 import socket
@@ -27,7 +27,7 @@ DigestAuthenticationProvider.superDigest={root}
 
 
 class TemporaryServer:
-    """A server on the files in a directory, until the end of the block, and a session with all rights."""
+    """Runs a server on the files in `folder` until the end of the block, and provides a root session."""
 
     def __init__(self, folder: str, megabytes: int) -> None:
         self.folder, self.megabytes, self.password = Path(folder), megabytes, secrets.token_hex()
@@ -72,6 +72,6 @@ class TemporaryServer:
             return None
 
     def why_not_started(self) -> str:
-        """Return why it did not start, with the last line of its output."""
+        """Return why the server did not start, with the last line of its output."""
         lines = (self.folder / "output").read_text(encoding="utf-8", errors="replace").splitlines()
         return f"ZooKeeper does not start on the snapshot: {lines[-1] if lines else 'it wrote no log'}"

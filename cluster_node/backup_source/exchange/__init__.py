@@ -1,1 +1,1 @@
-"""Replace the data of this node's database by a restored copy, and return to the previous data."""
+"""Replace the data of this node's database with a restored copy, or put the previous data back."""

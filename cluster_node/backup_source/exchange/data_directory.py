@@ -8,16 +8,20 @@ from cluster_node.backup_source.exchange.engine import Engine
 from cluster_node.base.errors import RefusedError
 
 ACCOUNT = "mysql"
-RECEIVED = "cluster-received.json"  # in a copy that is complete
+RECEIVED = "cluster-received.json"  # this file marks a restored copy as completely received
 SYSTEM_SCHEMA = "mysql"  # no server starts without this directory
 
 
 class DataDirectory:
-    """The data directory.
+    """The data directory of the database server.
 
-    Data beside it has the name `incoming` (a restored copy), `before` (from before a restore) or `undone` (of an
-    undone restore). In a mount point, which cannot be renamed, these directories are inside it, and files are
-    moved one by one. A directory with the end .part then has a part of them.
+    A restore keeps other data in directories next to it:
+        incoming: The restored copy, until it is put in place.
+        before: The data from before the restore.
+        undone: The restored data, after the restore was undone.
+
+    If the data directory is a mount point, it cannot be renamed. These directories are then inside it, and files
+    are moved one by one. While files are moved aside, the target directory has the suffix ".part".
     """
 
     def __init__(self, engine: Engine, mounted: bool | None = None) -> None:
@@ -26,7 +30,7 @@ class DataDirectory:
         self.aside_folder = os.path.join(self.path, engine.aside)
 
     def beside(self, name: str) -> str:
-        """Return the directory for data with this name."""
+        """Return the path of the directory `incoming`, `before` or `undone`."""
         return (
             os.path.join(self.aside_folder, f"{name}-restore") if self.mounted else f"{self.path}.{name}-restore"
         )
@@ -40,7 +44,7 @@ class DataDirectory:
         return size(self.path) - size(self.aside_folder)
 
     def free_space(self) -> int:
-        """Return the free bytes of its file system."""
+        """Return the free bytes in the file system of the data directory."""
         return shutil.disk_usage(self.path if os.path.isdir(self.path) else os.path.dirname(self.path)).free
 
     def replace(self) -> str:
@@ -56,11 +60,10 @@ class DataDirectory:
         return previous
 
     def undo(self) -> str:
-        """Return to the previous data. Return the directory with the data of the restore, if there is any."""
+        """Put the previous data back. Return the directory that now has the restored data, or "" if none does."""
         previous, undone = self.beside("before"), self.beside("undone")
-        if os.path.isdir(previous + ".part") and not os.path.isdir(
-            previous
-        ):  # interrupted while it was moved aside
+        # A directory with the suffix ".part" remains if moving the data aside was interrupted.
+        if os.path.isdir(previous + ".part") and not os.path.isdir(previous):
             self.move_files(previous + ".part", self.path)
         if os.path.isdir(previous):
             if not os.path.isdir(undone):
@@ -70,7 +73,7 @@ class DataDirectory:
         return undone if os.path.isdir(undone) else ""
 
     def make_aside_folder(self) -> None:
-        """Create the directory for other data in a mount point."""
+        """If the data directory is a mount point, create the directory inside it that holds the other data."""
         if self.mounted:
             os.makedirs(self.aside_folder, exist_ok=True)
             os.chmod(self.aside_folder, self.engine.aside_mode)
@@ -81,13 +84,14 @@ class DataDirectory:
             self.make_aside_folder()
             os.makedirs(folder + ".part", mode=0o700, exist_ok=True)
             names = set(os.listdir(self.path)) - self.engine.fixed
-            for name in sorted(names, key=lambda name: name != SYSTEM_SCHEMA):  # first, so that no server starts
+            # The system schema is moved first, so that no server can start on half of the data.
+            for name in sorted(names, key=lambda name: name != SYSTEM_SCHEMA):
                 os.rename(os.path.join(self.path, name), os.path.join(folder + ".part", name))
             os.rename(folder + ".part", folder)
         elif os.path.isdir(self.path):
             os.rename(self.path, folder)
         else:
-            os.mkdir(folder, mode=0o700)  # there was no data, and `back` returns to that
+            os.mkdir(folder, mode=0o700)  # there was no data; the empty directory lets `undo` restore that state
         self.sync()
 
     def fill(self, folder: str) -> None:
@@ -101,21 +105,21 @@ class DataDirectory:
         self.set_owner()
 
     def move_files(self, folder: str, target: str) -> None:
-        """Move all files of a directory. The system schema and the mark of a complete copy are the last ones."""
+        """Move all files of a directory. The system schema and then the file RECEIVED are moved last."""
         for name in sorted(os.listdir(folder), key=lambda name: (name == RECEIVED, name == SYSTEM_SCHEMA)):
             os.rename(os.path.join(folder, name), os.path.join(target, name))
         os.rmdir(folder)
         self.sync()
 
     def set_owner(self) -> None:
-        """Give the data directory to the account of the server."""
+        """Make the server's system account the owner of the data directory."""
         owner = pwd.getpwnam(ACCOUNT)
         os.chown(self.path, owner.pw_uid, owner.pw_gid)
         os.chmod(self.path, self.engine.mode)
         self.sync()
 
     def sync(self) -> None:
-        """Write renamed files to the disk."""
+        """Flush the directory entries to disk, so that the renames survive a crash."""
         for folder in (self.path, os.path.dirname(self.path)):
             if os.path.isdir(folder):
                 descriptor = os.open(folder, os.O_RDONLY)
@@ -123,7 +127,7 @@ class DataDirectory:
                 os.close(descriptor)
 
     def delete_aside(self) -> None:
-        """Delete all data beside that of the server. It is renamed first, so that `undo` uses no part of it."""
+        """Delete all data that was moved aside. Rename it first, so that `undo` never finds half-deleted data."""
         for name in ("before", "undone", "incoming"):
             for folder in (self.beside(name), self.beside(name) + ".part"):
                 deleted = folder + ".deleted"
@@ -136,7 +140,7 @@ class DataDirectory:
 
 
 def size(folder: str) -> int:
-    """Return the bytes of all files below a directory; 0 without it. Files that cannot be read count as empty."""
+    """Return the size of all files below a directory. A missing directory or unreadable file counts as 0."""
     return sum(file_size(os.path.join(parent, name)) for parent, _, names in os.walk(folder) for name in names)
 
 

@@ -1,4 +1,4 @@
-"""The methods that a replacement of data needs. MariaDB and MySQL implement them."""
+"""The interface that replacing a database's data needs from an engine. mariadb.py and mysql.py implement it."""
 
 from abc import ABC, abstractmethod
 from collections.abc import Mapping, Sequence
@@ -17,9 +17,9 @@ class Engine(ABC):
     unit: ClassVar[str]
     client: ClassVar[tuple[str, ...]]
     version_command: ClassVar[tuple[str, ...]]
-    mode: ClassVar[int]  # of the data directory
-    # A data directory that is a mount point cannot be renamed. Its files are moved to its directory `aside`,
-    # except those in `fixed`.
+    mode: ClassVar[int]  # permissions of the data directory
+    # A data directory that is a mount point cannot be renamed. Its files are moved to the subdirectory `aside`
+    # instead, which has the permissions `aside_mode`. The names in `fixed` are never moved.
     aside: ClassVar[str]
     aside_mode: ClassVar[int]
     fixed: ClassVar[frozenset[str]]
@@ -37,9 +37,9 @@ class Engine(ABC):
 
     @abstractmethod
     def position_files(self, position: Mapping[str, Any]) -> dict[str, str]:
-        """Return the names and texts of files that tell the server the position of its data.
+        """Return the names and contents of the files that tell the server the position of its data.
 
-        position: history (its last GTIDs), group and seqno (of Galera).
+        `position` has the keys `history` (the last GTIDs of the data) and, for Galera, `group` and `seqno`.
         """
 
     @abstractmethod
@@ -48,14 +48,14 @@ class Engine(ABC):
 
     @abstractmethod
     def reserve_gtids(self) -> Result:
-        """Start the server alone on its data, and mark GTIDs as used, so that it never assigns them."""
+        """Start the server without replication, and mark GTIDs as used, so that it never assigns them."""
 
     @abstractmethod
     def prepare_to_join(self) -> Result:
-        """Start the server alone on the restored data, check its position, and remove copied settings."""
+        """Start the restored server without replication, check its position, and remove copied settings."""
 
     def has_restored_data(self) -> bool:
-        """Return whether the restored data was not replaced by a copy of another node."""
+        """Return whether the server still has the restored data, and has not since cloned another node."""
         return True
 
     def sql(self, statements: str) -> str:

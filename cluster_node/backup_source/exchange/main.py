@@ -1,26 +1,27 @@
-"""Replace the data of this node's database, and return to the previous data. `cluster restore` runs these steps.
+"""Replace the data of this node's database, or put the previous data back. `cluster restore` runs these steps.
 
-  look                    report the state of the data, and the note about a restore
-  note < NOTE             store a note about a restore
+  look                    report the state of the data, and the stored note
+  note < NOTE             store a note: a JSON record that describes the restore in progress
   room BYTES              fail if there is no room for a restored copy beside the current data
   receive < TAR           unpack a restored copy beside the current data
   received BYTES          mark the copy as complete
   stop                    stop the server, and prevent its start, also at boot
-  release                 allow its start again
+  release                 allow the server to start again
   put                     move the data aside, and use the restored copy; without one, the data directory is empty
-  back                    return to the previous data, and move the restored data aside
-  begin SEQUENCE DOMAIN   start the server on the restored data as the first node; GTIDs continue after this number
-                          (MySQL: begin < SET; the server never assigns these GTIDs)
-  spend < SET             MySQL: start the server alone on its data, and never assign these GTIDs
-  seat < POSITION         store the position of the restored copy, so that its server can replicate:
-                          {history: [GTID, ...], group, seqno}
-  settle < POSITION       MySQL: start the server alone on the restored data, check its position, and remove the
-                          replication settings of the copied server
+  back                    put the previous data back, and move the restored data aside
+  begin SEQUENCE DOMAIN   start the server on the restored data as the first node; GTIDs continue after SEQUENCE
+                          (for MySQL: `begin < SET`; the server never assigns the GTIDs in SET)
+  spend < SET             only MySQL: start the server without replication, and mark the GTIDs in SET as used
+  seat < POSITION         store the position of the restored copy, so that the server can replicate from there;
+                          POSITION has the format {history: [GTID, ...], group, seqno}
+  settle < POSITION       only MySQL: start the server on the restored data without replication, check its
+                          position, and remove the replication settings that came with the copy
   join                    start the server, and do not wait for it
   forget                  delete all data that was moved aside, and the note
 
-The result is JSON. Exit code 1: failed, with the reason on stderr. Each step can be repeated, and continues after
-an interruption: the names of directories, which change atomically, show its progress. Only `forget` deletes data.
+The result is JSON. Exit code 1: failed, with the reason on stderr. Each step can be repeated, and then continues
+where it was interrupted: directories are renamed atomically, so their names show how far the step got. Only
+`forget` deletes data.
 """
 
 import json
@@ -39,7 +40,7 @@ from cluster_node.base.files import read_json
 from cluster_node.base.locks import held
 
 SETTINGS = "/etc/cluster/backup-source.json"
-LOCK = "/run/cluster-exchange.lock"  # a step waits for an interrupted one that still runs
+LOCK = "/run/cluster-exchange.lock"  # makes a step wait for an earlier one whose process is still running
 ENGINES: dict[str, type[Engine]] = {"mariadb": MariaDB, "mysql": MySQL}
 
 

@@ -12,7 +12,7 @@ from cluster_node.backup_source.exchange.engine import Engine, Result
 from cluster_node.base.errors import RefusedError
 from cluster_node.mariadb import gtid
 
-# The format in which Galera writes it when its server stops (its documentation, "Node Provisioning").
+# The format in which Galera writes grastate.dat at shutdown (Galera's documentation, "Node Provisioning").
 GALERA_STATE = """# GALERA saved state
 version: 2.1
 uuid:    {}
@@ -46,9 +46,9 @@ class MariaDB(Engine):
         return files
 
     def start_as_first(self, *arguments: str) -> Result:
-        """See the base class. arguments: the sequence number after which GTIDs continue, and their domain.
+        """See the base class. The arguments are the sequence number after which GTIDs continue, and their domain.
 
-        A Galera group has a new id then, so that nodes with data of the previous group need a full copy to join.
+        A Galera group gets a new id, so nodes with data of the previous group need a full copy to join.
         """
         sequence, domain = map(int, arguments)
         galera = bool(self.option("wsrep_on"))
@@ -77,7 +77,7 @@ class MariaDB(Engine):
                 file.write(re.sub(r"safe_to_bootstrap: *\d", "safe_to_bootstrap: 1", text))
 
     def next_transaction(self, sequence: int, domain: int) -> str:
-        """Return statements after which GTIDs continue with the next number."""
+        """Return statements that make the server continue its GTIDs after `sequence`."""
         position = f"{domain}-{self.sql('SELECT @@server_id')}-{sequence}"
         return (
             "STOP SLAVE; RESET SLAVE ALL; RESET MASTER;"
@@ -85,19 +85,19 @@ class MariaDB(Engine):
         )
 
     def last_sequence(self, domain: int) -> int:
-        """Return the last sequence number in the binary log; 0 without one."""
+        """Return the last GTID sequence number of a domain in the binary log, or 0 if there is none."""
         return gtid.last_sequences(self.sql("SELECT @@gtid_binlog_pos")).get(domain, 0)
 
     def reserve_gtids(self) -> Result:
-        """Refuse it: GTIDs of MariaDB continue after the last one."""
+        """Refuse this step. MariaDB does not need it, because its GTIDs continue after the last one."""
         raise RefusedError("this step is for MySQL only")
 
     def prepare_to_join(self) -> Result:
-        """Refuse it: MariaDB reads the position from files (position_files)."""
+        """Refuse this step. MariaDB does not need it, because it reads its position from `position_files`."""
         raise RefusedError("this step is for MySQL only")
 
     def option(self, name: str) -> str:
-        """Return a setting from the configuration of the server; empty without it."""
+        """Return a setting from the configuration of the server, or "" if it is not set."""
         words = ["my_print_defaults", "mysqld", "mariadbd"]
         lines = subprocess.run(words, capture_output=True, text=True, check=False).stdout.splitlines()
         options = [line[2:].partition("=") for line in lines]
@@ -105,7 +105,7 @@ class MariaDB(Engine):
 
 
 def next_group_transaction(sequence: int) -> str:
-    """Return statements that write a transaction with this number to a Galera group."""
+    """Return statements that write a transaction with this GTID sequence number to a Galera group."""
     return (
         f"SET SESSION wsrep_gtid_seq_no = {sequence}; CREATE SCHEMA cluster_restored; DROP SCHEMA cluster_restored"
     )

@@ -1,8 +1,8 @@
 """Start MySQL on restored data.
 
-The first restored server starts alone and read-only. Before it takes writes, all GTIDs that the old data used, and
-a reserve, are added to gtid_purged. So it uses no GTID twice, and a server that still has the old data gets an
-error instead of replicating from it ("gtid_purged" in MySQL's manual).
+The first restored server starts read-only and without replication. Before it accepts writes, all GTIDs that the
+old data used, plus a safety margin, are added to gtid_purged. The server therefore assigns no GTID twice, and a
+server that still has the old data gets an error instead of replicating ("gtid_purged" in MySQL's manual).
 
 A node that is restored to rejoin a running database starts without replication, too. Its position is checked, and
 the replication settings that came with the copy are removed. It gets a new UUID, since the copy has no auto.cnf.
@@ -21,10 +21,12 @@ from cluster_node.base.errors import RefusedError
 from cluster_node.base.files import read_json, write_atomically
 from cluster_node.base.replication import NO_REPLICATION
 
-GROUP_UNIT = "cluster-group-join"  # of role group_replication
-# Makes each new primary writable. It is disabled, so that the restored one stays read-only.
+GROUP_UNIT = "cluster-group-join"  # the unit of role group_replication that joins the group
+# This member action makes each new primary writable. It gets disabled, so that the restored server stays
+# read-only.
 PROMOTION_ACTION = "'mysql_disable_super_read_only_if_primary', 'AFTER_PRIMARY_ELECTION'"
-# On the backup node, this account had all privileges. Here, it gets BACKUP_PRIVILEGES of module mysql_accounts.
+# The backup node gave this account all privileges in the restored copy. PRIVILEGES reduces them again to
+# BACKUP_PRIVILEGES of the module mysql_accounts.
 COPY_ACCOUNT = "'mysql'@'localhost'"
 PRIVILEGES = f"""CREATE USER IF NOT EXISTS {COPY_ACCOUNT} IDENTIFIED WITH auth_socket;
 REVOKE ALL PRIVILEGES, GRANT OPTION FROM {COPY_ACCOUNT};
@@ -53,11 +55,11 @@ class MySQL(Engine):
         return (NO_REPLICATION,)
 
     def position_files(self, _position: Mapping[str, Any]) -> dict[str, str]:
-        """See the base class. The data has its position (mysql.gtid_executed), as `prepare_to_join` checks."""
+        """See the base class. MySQL needs no files: its position is in the table mysql.gtid_executed."""
         return {}
 
     def start_as_first(self, *_arguments: str) -> Result:
-        """See the base class. Standard input: the GTIDs that count as used."""
+        """See the base class. Standard input has the GTID set to mark as used."""
         used = sys.stdin.read().strip()
         self.start_alone()
         self.limit_copy_account()
@@ -70,14 +72,14 @@ class MySQL(Engine):
         return {"position": self.position()}
 
     def reserve_gtids(self) -> Result:
-        """See the base class. Standard input: the GTIDs that count as used."""
+        """See the base class. Standard input has the GTID set to mark as used."""
         used = sys.stdin.read().strip()
         self.start_alone()
         self.mark_executed(used)
         return {"position": self.position()}
 
     def prepare_to_join(self) -> Result:
-        """See the base class. Standard input: {history: [position]}. Other nodes send the later transactions."""
+        """See the base class. Standard input has the expected position, in the format {history: [position]}."""
         position = ",".join(json.load(sys.stdin)["history"])
         self.start_alone()
         if not os.path.exists(self.settled_file):
@@ -91,7 +93,7 @@ class MySQL(Engine):
         return {"position": self.position()}
 
     def has_restored_data(self) -> bool:
-        """See the base class. A copy of another node brings its own system tablespace."""
+        """See the base class. Cloning another node replaces the system tablespace, which changes its inode."""
         if not os.path.exists(self.settled_file):
             return True
         inode: int = read_json(self.settled_file)["inode"]
@@ -110,7 +112,7 @@ class MySQL(Engine):
     def start_alone(self) -> None:
         """Start the server without replication. Step `stop` has disabled the unit that joins a group.
 
-        If the start fails, the file remains, and step `release` deletes it.
+        If the start fails, the file NO_REPLICATION remains until the step `release` deletes it.
         """
         if not self.is_running():
             service.allow_start(self.unit)
@@ -121,7 +123,7 @@ class MySQL(Engine):
             os.unlink(NO_REPLICATION)
 
     def limit_copy_account(self) -> None:
-        """Reduce the privileges of the account for copies. Afterwards, super_read_only is off."""
+        """Reduce the privileges of the backup account. This leaves super_read_only off."""
         self.sql(f"SET GLOBAL super_read_only = OFF; SET SESSION sql_log_bin = 0; {PRIVILEGES}")
 
     def check_position(self, position: str) -> None:

@@ -12,7 +12,7 @@ START_SECONDS = 600
 
 
 def state(unit: str) -> str:
-    """Return the state of a unit: active, inactive, failed, ..."""
+    """Return the state of a unit, for example "active", "inactive" or "failed"."""
     return systemctl("is-active", unit).stdout.strip()
 
 
@@ -30,7 +30,7 @@ def start(unit: str, command: Sequence[str]) -> None:
 
 
 def wait_until_ready(unit: str, ask: Callable[[str], str]) -> None:
-    """Wait until the server answers. Raises RefusedError with its last error. ask: executes a statement."""
+    """Wait until the server answers, or raise RefusedError with the last error. `ask` executes a statement."""
     deadline = time.monotonic() + START_SECONDS
     while True:
         try:

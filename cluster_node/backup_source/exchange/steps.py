@@ -17,19 +17,32 @@ from cluster_node.base.errors import RefusedError
 from cluster_node.base.files import read_json, write_atomically
 
 NOTE = "/var/lib/cluster/restore.json"
-MIN_FREE_BYTES = 256 << 20  # after a copy was received
+MIN_FREE_BYTES = 256 << 20  # space that must remain free after a copy was received
 
 
 class Steps:
-    """The steps. Arguments are words of the command line."""
+    """The steps, as methods. Their arguments come from the command line, so they are strings."""
 
     def __init__(self, engine: Engine, data: DataDirectory) -> None:
         self.engine, self.unit, self.data = engine, engine.unit, data
 
     def state(self) -> dict[str, Any]:
-        """Return the note, the sizes of all data in bytes, what is beside the data, and the state of the server.
+        """Return the state of the data and of the server.
 
-        own: the data is from the restore, and not a copy of another node. moving: data is being moved aside.
+        The result has the keys:
+            note: The stored note about the restore, or None.
+            data: The size of the server's data in bytes.
+            room: The free space in bytes.
+            running: Whether the server is running.
+            unit: The state of the server's systemd unit.
+            own: Whether the server's data came from the restore, and not from another node.
+            coming: The size of the restored copy that was received so far, in bytes.
+            incoming: Whether that copy is complete.
+            before: Whether the data from before the restore is kept.
+            undone: Whether the data of an undone restore is kept.
+            moving: Whether data is partly moved aside.
+            place: The directory for the data from before the restore.
+            version: The version of the server.
         """
         data, state = self.data, service.state(self.unit)
         incoming, previous = data.beside("incoming"), data.beside("before")
@@ -50,7 +63,7 @@ class Steps:
         write_atomically(NOTE, text)
 
     def room(self, count: str) -> None:
-        """Raise RefusedError if a copy of this size does not fit beside the data. It replaces an earlier copy."""
+        """Raise RefusedError if a copy of `count` bytes does not fit. An earlier copy's space counts as free."""
         incoming = self.data.beside("incoming")
         free = self.data.free_space() + size(incoming)
         missing = int(count) + MIN_FREE_BYTES - free
@@ -61,7 +74,7 @@ class Steps:
             )
 
     def receive(self) -> None:
-        """Unpack the tar on standard input as the account of the server, which cannot create devices."""
+        """Unpack the tar on standard input. It runs as the server's account, so it cannot create device files."""
         folder, owner = self.data.beside("incoming"), pwd.getpwnam(ACCOUNT)
         shutil.rmtree(folder, ignore_errors=True)
         self.data.make_aside_folder()
@@ -75,7 +88,7 @@ class Steps:
             raise RefusedError("the received tar is incomplete or damaged")
 
     def received(self, count: str) -> None:
-        """Mark the restored copy as complete, if it has this number of bytes."""
+        """Mark the restored copy as complete. Raises RefusedError if it has fewer than `count` bytes."""
         folder, owner = self.data.beside("incoming"), pwd.getpwnam(ACCOUNT)
         if (total := size(folder)) < int(count):
             raise RefusedError(f"{total} bytes were received, but {count} were sent")
@@ -86,7 +99,7 @@ class Steps:
         write_atomically(os.path.join(folder, RECEIVED), json.dumps({"bytes": total}))
 
     def stop(self) -> None:
-        """Stop the server and prevent its start. One that waits for its group does not react, and is killed."""
+        """Stop the server and prevent its start. A server that waits for its group ignores a stop, so kill it."""
         for helper in self.engine.helpers():
             systemctl("disable", "--now", helper)
         if service.state(self.unit) in ("activating", "deactivating"):
@@ -114,7 +127,7 @@ class Steps:
         return {"aside": self.data.replace()}
 
     def back(self) -> dict[str, str]:
-        """Return to the previous data."""
+        """Put the previous data back."""
         self.refuse_running_server()
         return {"aside": self.data.undo()}
 

@@ -1,1 +1,1 @@
-"""The receiver of logs: rsyslog, limited in the space that its files need."""
+"""The log receiver: runs rsyslog, and limits the disk space that its files use."""

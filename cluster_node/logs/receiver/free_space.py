@@ -8,7 +8,7 @@ MIN_FREE_INODES = 64
 
 
 def shortages(folders: Iterable[str], reserved: int) -> str:
-    """Return why no more logs can be stored; empty if there is enough space. reserved: bytes."""
+    """Return why no more logs can be stored, or "" if each directory has `reserved` bytes free."""
     return next(filter(None, (shortage(folder, reserved) for folder in folders)), "")
 
 

@@ -6,8 +6,13 @@ later.
 
 Usage: log-receiver CONFIG RESERVED_MEGABYTES LIMIT_MEGABYTES METRICS FOLDER=DAYS...
 
-LIMIT_MEGABYTES: for all stored logs, 0 for no limit. The oldest are removed first, those of the last FOLDER only
-if there are no others. METRICS: a file for Prometheus. DAYS: how long logs in FOLDER are kept.
+Arguments:
+    CONFIG: The configuration file of rsyslog.
+    RESERVED_MEGABYTES: The disk space that must stay free.
+    LIMIT_MEGABYTES: The size limit for all stored logs, or 0 for no limit. Above it, the oldest logs are removed.
+        Logs in the last FOLDER are removed only if the other folders have none left.
+    METRICS: The file to which metrics for Prometheus are written.
+    FOLDER=DAYS: A directory with logs, and for how many days they are kept.
 """
 
 import signal
@@ -42,7 +47,7 @@ def main() -> int:
 
 
 def metrics_text(*values: int) -> str:
-    """Return the metrics in the text format of Prometheus. values: in the order of METRICS."""
+    """Return the metrics in the text format of Prometheus. The values are given in the order of METRICS."""
     lines = []
     for (name, kind, what), value in zip(METRICS, values, strict=True):
         full = f"cluster_logs_{name}"

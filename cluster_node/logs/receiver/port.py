@@ -1,4 +1,7 @@
-"""Whether rsyslog listens. It tries only once: if its address does not exist yet, it runs on without its port."""
+"""Check whether rsyslog listens on its port.
+
+rsyslog tries to bind only once. If its address does not exist yet, it keeps running without listening.
+"""
 
 import re
 import socket
@@ -10,7 +13,7 @@ LISTENS = "0A"
 
 
 def listens(config: str) -> bool:
-    """Return whether the address and the port of a configuration are open, or it has none."""
+    """Return whether the address and port in a configuration file are open. True if the file names none."""
     try:
         with open(config, encoding="utf-8") as file:
             found = INPUT.search(file.read())

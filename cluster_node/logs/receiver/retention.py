@@ -12,7 +12,12 @@ PARTS = 20  # rsyslog's current files are rotated early if they are larger than 
 
 
 class StoredFile(NamedTuple):
-    """A file with logs. folder: index of its directory; modified: seconds since the epoch."""
+    """A file with logs.
+
+    Attributes:
+        folder: The index of its directory in StoredLogs.folders.
+        modified: The time of its last change, in seconds since the epoch.
+    """
 
     folder: int
     modified: float
@@ -22,10 +27,13 @@ class StoredFile(NamedTuple):
 
 
 class StoredLogs:
-    """All files in some directories, with limits for their age and total size.
+    """The files in the log directories, with limits for their age and total size.
 
-    folders: with the days to keep; limit: bytes, 0 for none. size: of all files at the last cleanup; removed:
-    bytes that were removed because of the limit.
+    Attributes:
+        folders: For each directory, the number of days to keep its files.
+        limit: The size limit for all files in bytes, or 0 for no limit.
+        size: The total size in bytes at the last cleanup.
+        removed: The number of bytes that were removed because of the size limit.
     """
 
     def __init__(self, folders: Mapping[str, int], limit: int) -> None:
@@ -72,7 +80,10 @@ class StoredLogs:
             self.size -= file.size
 
     def rotate_large(self, files: list[StoredFile]) -> bool:
-        """Rename large files that are written to, so that they can be removed in parts. Return whether any are."""
+        """Rotate large current files early, so that logs can be removed in small parts.
+
+        Return whether any were.
+        """
         large = [file.path for file in files if file.size > self.limit / PARTS]
         if self.size > self.limit and not large:
             large = [max(files, key=lambda file: (file.size, file.path)).path]

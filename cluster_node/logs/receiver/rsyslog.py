@@ -11,13 +11,13 @@ from cluster_node.logs.receiver.retention import StoredLogs
 
 COMMAND = ("/usr/sbin/rsyslogd", "-n", "-iNONE", "-f")
 INTERVAL = 2.0  # seconds between two checks of the free space
-CLEANUP_EVERY = 7  # checks from one removal of old logs to the next
-DEAF_CHECKS = 5  # checks without an open port after which rsyslog is started again
-STOP_SECONDS = 10  # until rsyslog is killed
+CLEANUP_EVERY = 7  # old logs are removed at every seventh check
+CLOSED_PORT_CHECKS = 5  # rsyslog is restarted after this many checks that find its port closed
+STOP_SECONDS = 10  # time that rsyslog gets to stop before it is killed
 
 
 class Rsyslog:
-    """rsyslog with a configuration file. stopping: an event that ends `receive`."""
+    """The rsyslog process for a configuration file. Setting the event `stopping` ends `receive`."""
 
     def __init__(self, config: str) -> None:
         self.config, self.stopping = config, threading.Event()
@@ -52,23 +52,23 @@ class Rsyslog:
 def receive(rsyslog: Rsyslog, stored: StoredLogs, reserved: int, report: Callable[[bool], None]) -> int:
     """Run rsyslog while there is enough free space, until `stopping` is set. Return 1 if it ended by itself.
 
-    reserved: bytes that stay free. report: is called with whether logs are accepted.
+    Args:
+        reserved: The number of bytes that must stay free.
+        report: A function that is called after each check with whether logs are being accepted.
     """
-    shortage, checks, deaf = "", 0, 0
+    shortage, checks, closed = "", 0, 0
     while not rsyslog.stopping.is_set():
         if checks % CLEANUP_EVERY == 0 and stored.clean_up():
             rsyslog.reopen_files()
         checks += 1
         before, shortage = shortage, shortages(stored.folders, reserved)
         start_or_stop(rsyslog, shortage, before)
-        deaf = deaf + 1 if rsyslog.running and not listens(rsyslog.config) else 0
-        if deaf and deaf % DEAF_CHECKS == 0:
-            print(
-                "rsyslog does not listen, because its address was missing or in use; it starts again", flush=True
-            )
+        closed = closed + 1 if rsyslog.running and not listens(rsyslog.config) else 0
+        if closed and closed % CLOSED_PORT_CHECKS == 0:
+            print("rsyslog does not listen, because its address was missing or in use; restarting it", flush=True)
             rsyslog.stop()
             rsyslog.start()
-        report(not shortage and deaf < DEAF_CHECKS)
+        report(not shortage and closed < CLOSED_PORT_CHECKS)
         if rsyslog.process is not None and not rsyslog.running:
             return 1
         rsyslog.stopping.wait(INTERVAL)
@@ -76,11 +76,11 @@ def receive(rsyslog: Rsyslog, stored: StoredLogs, reserved: int, report: Callabl
 
 
 def start_or_stop(rsyslog: Rsyslog, shortage: str, before: str) -> None:
-    """Stop rsyslog if space is short, otherwise start it. before: the shortage at the last check."""
+    """Stop rsyslog if space is short, otherwise start it. `before` is the shortage of the previous check."""
     if shortage and rsyslog.running:
         rsyslog.stop()
     if shortage and not before:
-        print(f"no logs are accepted: {shortage}; the nodes keep theirs", flush=True)
+        print(f"no logs are accepted: {shortage}; the nodes keep their logs", flush=True)
     if not shortage and rsyslog.process is None:
         print("logs are accepted" + (" again" if before else ""), flush=True)
         rsyslog.start()

@@ -23,7 +23,7 @@ def headers(_: Settings) -> dict[str, str]:
 
 
 def body(settings: Settings, records: Sequence[Record]) -> bytes:
-    """Return a bulk request. settings: `index` has the format of strftime(3), for the record's time in UTC."""
+    """Return a bulk request. settings["index"] is a strftime(3) format, filled with the record's time in UTC."""
     rows: list[dict[str, Any]] = []
     for each in records:
         index = time.strftime(settings["index"], time.gmtime(each.seconds))
@@ -34,10 +34,11 @@ def body(settings: Settings, records: Sequence[Record]) -> bytes:
 
 
 def refused(_: Settings, status: int, text: str) -> tuple[int, str]:
-    """Return how many records the endpoint will never accept, and why. Raise NotAcceptedError to send all again.
+    """Return how many records the endpoint will never accept, and why.
 
-    A record is invalid (400) only if the endpoint accepts others. Otherwise the cause is the endpoint, for example
-    an index that cannot be created.
+    Raises NotAcceptedError if the whole request must be sent again. A record with status 400 counts as invalid
+    only if the endpoint accepts other records. Otherwise the cause is the endpoint, for example an index that
+    cannot be created.
     """
     if status not in ACCEPTED:
         raise NotAcceptedError(error_text(status, text))

@@ -1,4 +1,4 @@
-"""The HTTP connection to an endpoint, and its errors in words."""
+"""The HTTP connection to an endpoint, and readable messages for its errors."""
 
 import base64
 import http.client
@@ -11,7 +11,7 @@ from cluster_node.logs.shipper.protocol import Settings
 
 TIMEOUT = 30  # seconds for an answer
 MAX_ANSWER_BYTES = 16 * 2**20  # the rest of an answer is not read
-MAX_SHOWN_CHARACTERS = 200  # of an answer, in a message
+MAX_SHOWN_CHARACTERS = 200  # an error message shows at most this much of an answer
 PORTS = {"https": 443, "http": 80}
 MEANINGS = {
     401: "the password, key or token is wrong",
@@ -65,7 +65,13 @@ def tls_context(authority: str) -> ssl.SSLContext:
 
 
 class Endpoint:
-    """An endpoint with its connection. settings: url, ca, authorization, user. headers: of the protocol."""
+    """An endpoint with its connection.
+
+    Args:
+        settings: The endpoint's `url`, `ca` (file of its authority), `authorization` (the scheme) and `user`.
+        secret: The password, key or token.
+        headers: The additional HTTP headers that the endpoint's protocol needs.
+    """
 
     def __init__(self, settings: Settings, secret: str, headers: Mapping[str, str]) -> None:
         url = urllib.parse.urlsplit(settings["url"])

@@ -1,7 +1,7 @@
 """The push API of Loki.
 
-Loki shows one of several records with the same labels, time and text. If it refuses some records of a request for
-good, it accepts the others and answers 400.
+Loki removes duplicates: of several records with the same labels, time and text, it shows only one. If it
+permanently refuses some records of a request, it still accepts the others, and answers with status 400.
 """
 
 import json
@@ -38,10 +38,13 @@ def body(settings: Settings, records: Sequence[Record]) -> bytes:
 
 
 def refused(settings: Settings, status: int, text: str) -> tuple[int, str]:
-    """Return how many records Loki will never accept, and why. Raise NotAcceptedError to send all again.
+    """Return how many records Loki will never accept, and why.
 
-    settings: `alone` states that no other receiver sends the same logs. Each receiver sends a stream in the order
-    of time. So records that are too far behind were sent by the other receiver.
+    Raises NotAcceptedError if the whole request must be sent again.
+
+    settings["alone"] is true if no other receiver sends the same logs. If another one does, records that Loki
+    calls too far behind do not count: each receiver sends in time order, so the other receiver has already sent
+    them.
     """
     if status in ACCEPTED:
         return 0, ""

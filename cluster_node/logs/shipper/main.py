@@ -1,7 +1,7 @@
-"""Send the logs that this node has received to Elasticsearch and Loki, and report how far each endpoint is.
+"""Send the logs that this node has received to Elasticsearch and Loki, and report each endpoint's progress.
 
-rsyslog's omelasticsearch (8.2302) loses records that are answered with 401, 429 or 503, and Debian 12 and 13 have
-no omhttp for Loki.
+rsyslog cannot do this itself: its omelasticsearch (8.2302) loses records that are answered with 401, 429 or 503,
+and Debian 12 and 13 have no omhttp for Loki.
 
 Usage: log-shipper SETTINGS SECRETS
 """
@@ -23,7 +23,7 @@ from cluster_node.logs.shipper.shipping import Shipping
 from cluster_node.logs.shipper.stored_logs import StoredLogs
 
 REPORT_INTERVAL = 2.0  # seconds
-STOP_SECONDS = 10  # that a request may take after SIGTERM
+STOP_SECONDS = 10  # how long a running request may still take after SIGTERM
 PROTOCOLS: Mapping[str, Protocol] = {"elasticsearch": elasticsearch, "loki": loki}
 METRICS = (  # name, key of the status, type, help
     (
@@ -59,7 +59,7 @@ def main() -> int:
 
 
 def shippings(settings: Mapping[str, Any], secrets: Mapping[str, str]) -> Iterator[Shipping]:
-    """Yield the object that sends to each endpoint."""
+    """Yield one Shipping for each endpoint."""
     for row in settings["endpoints"]:
         endpoint_settings = {"cluster": settings["cluster"], "alone": settings["alone"], **row}
         protocol = PROTOCOLS[row["kind"]]
@@ -82,7 +82,7 @@ def report(folder: str, running: list[Shipping]) -> None:
 
 
 def metrics(status: Mapping[str, Mapping[str, object]]) -> str:
-    """Return the metrics in the text format of Prometheus. status: by endpoint."""
+    """Return the metrics in the text format of Prometheus. `status` has the status of each endpoint, by name."""
     lines = []
     for name, key, kind, what in METRICS:
         lines += [f"# HELP cluster_logs_{name} {what}", f"# TYPE cluster_logs_{name} {kind}"]

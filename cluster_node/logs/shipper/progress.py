@@ -1,4 +1,4 @@
-"""How much of the logs an endpoint has received. It is stored, and survives restarts."""
+"""How much of the logs an endpoint has received. This progress is stored in a file, so it survives restarts."""
 
 import json
 import os
@@ -13,11 +13,17 @@ COUNTS = ("sent", "refused", "lost_bytes")
 
 
 class Progress:
-    """The position in each stream, and counts.
+    """The position in each stream, and counters.
 
-    path: of the stored state. until: everything that was received before this time was sent (seconds since the
-    epoch). sent, refused: records; lost_bytes: of lines that were removed before they were sent. error: why the
-    endpoint accepts nothing now, empty if it does; since: start of the error. stored: whether there was a state.
+    Attributes:
+        path: The file in which the progress is stored.
+        until: All logs received before this time (in seconds since the epoch) have been sent.
+        sent: The number of records that were sent.
+        refused: The number of records that the endpoint will never accept.
+        lost_bytes: The size of the lines that were removed before they were sent.
+        error: Why the endpoint currently accepts nothing, or "" if it works.
+        since: When that error began.
+        stored: Whether the file already existed at the start.
     """
 
     def __init__(self, path: str) -> None:
@@ -27,7 +33,8 @@ class Progress:
         self.error, self.since = "", 0.0
         self.sent = self.refused = self.lost_bytes = 0
         self.stored = os.path.exists(path)
-        with suppress(FileNotFoundError, ValueError, TypeError, KeyError):  # without it, all logs are sent again
+        # Without a readable state, all logs are sent again.
+        with suppress(FileNotFoundError, ValueError, TypeError, KeyError):
             self.load()
 
     def load(self) -> None:
@@ -39,7 +46,7 @@ class Progress:
             setattr(self, name, int(state[name]))
 
     def save(self, *, now: bool = False) -> None:
-        """Store the state if the last time is long enough ago. now: store it in any case."""
+        """Store the state, at most once per SAVE_INTERVAL. With `now`, store it in any case."""
         if not now and time.monotonic() - self.saved < SAVE_INTERVAL:
             return
         self.saved = time.monotonic()

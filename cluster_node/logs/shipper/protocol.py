@@ -1,4 +1,4 @@
-"""What the modules of the protocols have in common."""
+"""The interface that elasticsearch.py and loki.py implement."""
 
 from collections.abc import Mapping, Sequence
 from typing import Any
@@ -6,7 +6,7 @@ from typing import Protocol as Interface
 
 from cluster_node.logs.shipper.record import Record
 
-Settings = Mapping[str, Any]  # of an endpoint, with the name of the cluster
+Settings = Mapping[str, Any]  # the settings of one endpoint, plus the name of the cluster
 
 
 class Protocol(Interface):
@@ -22,4 +22,4 @@ class Protocol(Interface):
         """Return the body of a request with these records."""
 
     def refused(self, settings: Settings, status: int, text: str, /) -> tuple[int, str]:
-        """Return how many records will never be accepted, and why. Raise NotAcceptedError to send all again."""
+        """Return how many records will never be accepted, and why. Raise NotAcceptedError to retry them all."""

@@ -1,4 +1,4 @@
-"""A stored line as a record."""
+"""Parse a stored log line into a record."""
 
 import calendar
 import hashlib
@@ -16,7 +16,14 @@ FIELDS = ("node", "service", "severity", "uid", "speaker", "pid", "message")
 
 @dataclass(frozen=True)
 class Record:
-    """A log record. stream: logs or security; at: in UTC, without a time zone; text: the whole line."""
+    """A log record.
+
+    Attributes:
+        stream: "logs" or "security".
+        at: The time in UTC, in ISO 8601 format without a time zone.
+        speaker: The name of the program that logged the record.
+        text: The whole stored line.
+    """
 
     stream: str
     at: str
@@ -31,12 +38,12 @@ class Record:
 
     @property
     def seconds(self) -> int:
-        """Its time in whole seconds since the epoch."""
+        """The time of the record in whole seconds since the epoch."""
         return calendar.timegm(time.strptime(self.at[:19], "%Y-%m-%dT%H:%M:%S"))
 
     @property
     def nanoseconds(self) -> int:
-        """Its time in nanoseconds since the epoch."""
+        """The time of the record in nanoseconds since the epoch."""
         return self.seconds * 10**9 + int(self.at[20:29].ljust(9, "0"))
 
     def digest(self, cluster: str) -> str:

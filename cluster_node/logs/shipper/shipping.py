@@ -14,14 +14,23 @@ from cluster_node.logs.shipper.streams import Part, Position, Stream
 
 INTERVAL = 1.0  # seconds between two reads
 RETRIES = (1, 2, 4, 8, 15, 30)  # seconds until the next attempt
-STREAM_BYTES, BATCH_BYTES, RECORDS = 2**18, 2**20, 2000  # read of one stream; of all; sent in one request
+STREAM_BYTES = 2**18  # most bytes that a batch reads from one stream
+BATCH_BYTES = 2**20  # a batch ends when it has this many bytes from all streams
+RECORDS = 2000  # most records in one request
 TOO_LARGE = 413
 REPORT_INTERVAL = 60  # seconds between two messages about refused records
 
 
 @dataclass
 class Batch:
-    """Records to send. parts: by stream. invalid: lines without a record. all: whether there are no more lines."""
+    """The records that are sent next.
+
+    Attributes:
+        parts: The lines that were read, by the name of their stream.
+        records: The records in those lines.
+        invalid: The number of lines that are not valid records.
+        all: Whether the batch reaches the end of every stream.
+    """
 
     parts: dict[str, Part] = field(default_factory=dict)
     records: list[Record] = field(default_factory=list)
@@ -30,7 +39,7 @@ class Batch:
 
 
 class Shipping:
-    """Sends all streams to an endpoint. say: reports a message in the journal."""
+    """Sends all streams to an endpoint. `say` is a function that writes a message to the journal."""
 
     def __init__(
         self,
@@ -73,7 +82,7 @@ class Shipping:
         for name, part in batch.parts.items():
             self.progress.positions[name] = part.after
         self.progress.sent += len(batch.records)
-        self.count_refused(batch.invalid, "these lines are no records")
+        self.count_refused(batch.invalid, "these lines are not valid records")
         self.record_success(began)
         if batch.all:
             self.progress.until = began

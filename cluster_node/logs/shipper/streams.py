@@ -1,7 +1,7 @@
-"""Streams of stored lines, each read from a position on.
+"""Read streams of stored log lines, each from a saved position.
 
-A stream is the file that rsyslog writes to, and the files that it was rotated to. A position names a file by its
-first line. So it is found again after the file was renamed or compressed.
+A stream consists of the file that rsyslog writes to and its rotated files. A position identifies a file by its
+first line, so the file is found again after it was renamed or compressed.
 """
 
 import gzip
@@ -11,15 +11,17 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from io import BufferedIOBase
 
-MAX_FIRST_LINE_BYTES = 65536  # only these are compared
+MAX_FIRST_LINE_BYTES = 65536  # only this much of a first line is compared
 
 
 @dataclass(frozen=True)
 class Position:
     """A position in a stream.
 
-    first: digest of the file's first line, empty for none. offset: bytes of the text that were read; size: of the
-    file at that time.
+    Attributes:
+        first: The digest of the file's first line, which identifies the file. Empty if there is no file yet.
+        offset: How many bytes of the (uncompressed) text have been read.
+        size: The size of the file when it was read.
     """
 
     first: str = ""
@@ -28,7 +30,7 @@ class Position:
 
     @property
     def unread(self) -> int:
-        """Known bytes after the position."""
+        """The number of bytes that are known to follow the position."""
         return max(0, self.size - self.offset)
 
 
@@ -36,7 +38,9 @@ class Position:
 class Part:
     """Lines of a stream, with the positions before and after them.
 
-    all: whether there are no more lines. lost: known bytes that were removed before they were read.
+    Attributes:
+        all: Whether the lines reach the end of the stream.
+        lost: The number of bytes that are known to have been removed before they were read.
     """
 
     before: Position
@@ -84,7 +88,7 @@ def index_of(paths: Sequence[str], position: Position) -> int | None:
 
 
 class Stream:
-    """Reads one stream. unchanged: identity of the newest file if all lines were read."""
+    """Reads one stream. Once all lines are read, `unchanged` holds the `identity` of the newest file."""
 
     def __init__(self) -> None:
         self.unchanged: tuple[str, int, int, int] | None = None
@@ -92,11 +96,11 @@ class Stream:
         self.packed_path = ""
 
     def forget(self) -> None:
-        """Read the newest file again, even if it is unchanged."""
+        """Make the next `read` open the newest file again, even if it is unchanged."""
         self.unchanged = None
 
     def read(self, paths: Sequence[str], position: Position, limit: int) -> Part:
-        """Return the lines after a position. limit: approximate number of bytes."""
+        """Return the lines after a position, up to about `limit` bytes."""
         newest = identity(paths[-1])
         if newest and newest == self.unchanged:
             return Part(position, position)

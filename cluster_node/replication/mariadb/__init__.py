@@ -1,1 +1,1 @@
-"""What is different with MariaDB."""
+"""The parts of replication that are specific to MariaDB."""

@@ -36,7 +36,7 @@ def doorbell_statements(server: Server) -> Iterator[Statement]:
 
 
 def accepts_only(definition: str, hashes: Collection[str]) -> bool:
-    """Return whether an account requires TLS and has exactly these passwords. definition: SHOW CREATE USER."""
+    """Return whether an account requires TLS and has exactly these passwords, given its SHOW CREATE USER."""
     return set(re.findall(r"\*[0-9A-F]{40}", definition)) == set(hashes) and "REQUIRE SSL" in definition
 
 

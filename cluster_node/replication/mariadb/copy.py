@@ -21,14 +21,14 @@ from cluster_node.replication.settings import Settings, read_settings
 
 PORT = 4444
 CHUNK = 1 << 20
-OTHER_SECONDS = 120  # until the other node is ready
+OTHER_SECONDS = 120  # how long to wait for the other node to be ready
 REPORT_SECONDS = 0.5
 LOG = "/var/log/cluster-copy.log"
 BACKUP = (
     "mariabackup", "--backup", "--skip-ssl", "--user=root", f"--socket={SOCKET}",
     "--stream=xbstream", "--parallel=2",
 )  # fmt: skip
-POSITION_FILES = "mariadb_backup_binlog_info", "xtrabackup_binlog_info"  # of newer and older versions
+POSITION_FILES = "mariadb_backup_binlog_info", "xtrabackup_binlog_info"  # names in newer and older versions
 
 
 def send(node: str) -> None:
@@ -86,7 +86,7 @@ def tls_options(settings: Settings, peer: str) -> str:
 
 
 def verify_certificate(settings: Settings) -> None:
-    """Raise RefusedError if this node's own certificate is not valid. The other node would not say why."""
+    """Raise RefusedError if this node's certificate is not valid. A failed handshake would not say why."""
     certificate = f"{settings.certificate}/cert.pem"
     try:
         run("openssl", "verify", "-CAfile", settings.authority, "-untrusted", certificate, certificate)
@@ -135,11 +135,11 @@ def collect_errors(line: subprocess.Popen[bytes]) -> list[bytes]:
 
 
 def no_room(size: int, free: int) -> str:
-    """Return the error for a disk that is too small. size, free: in bytes."""
+    """Return the message for a copy of `size` bytes that does not fit into `free` bytes."""
     needed = size + old_data.RESERVE
     kept = paths.aside() if os.path.ismount(paths.DATA) else f"{paths.DATA}.before-*"
     return (
-        f"there is no room for the copy beside the existing data: {size >> 20} MB are expected, {free >> 20} MB "
+        f"there is no room for the copy next to the existing data: {size >> 20} MB are expected, {free >> 20} MB "
         f"are free, {(needed - free >> 20) + 1} MB are missing. Next: free space for {incoming()}, or move "
         f"replaced data ({kept}) elsewhere"
     )
@@ -189,9 +189,11 @@ def set_position(position: str, history: str) -> None:
 
 
 def history_at(history: str, position: str) -> str:
-    """Return the history of a copy.
+    """Return the GTID history (gtid_binlog_state) for a copy.
 
-    history: of the donor when the copy began. position: of the copy; its transactions must be the last ones.
+    Args:
+        history: The donor's history when the copy began.
+        position: The position of the copy. Its GTIDs must come last in the result.
     """
     last: dict[tuple[str, str], str] = {}
     for word in filter(None, map(str.strip, f"{history},{position}".split(","))):

@@ -71,7 +71,7 @@ class MariaDB(Engine):
         run("mariadb-install-db", "--user=mysql", "--skip-test-db", "--auth-root-authentication-method=socket")
 
     def clear_history(self, server: Server) -> None:
-        """Do nothing: the package's installation is not in the binary log."""
+        """Do nothing: installing the package writes nothing to the binary log."""
 
     def position(self, server: Server) -> str:
         return str(server.value("SELECT @@gtid_binlog_pos"))
@@ -86,7 +86,7 @@ class MariaDB(Engine):
         return gtid.contains(server.value("SELECT @@gtid_binlog_state"), position)
 
     def extra_transactions(self, server: Server, settings: Settings, node: str) -> str:  # noqa: ARG002
-        """Return nothing: with gtid_strict_mode, replication fails because of such transactions."""
+        """Return nothing. With gtid_strict_mode, MariaDB itself refuses to replicate in that case."""
         return ""
 
     def change_password(self, server: Server, password: str) -> None:
@@ -106,15 +106,15 @@ class MariaDB(Engine):
         )  # fmt: skip
 
     def change_delay(self, server: Server, seconds: int) -> None:
-        """Set the delay. The replica then receives again what it has not applied."""
+        """Set the delay. This discards the relay log, so the replica receives its unapplied changes again."""
         server.execute(self.stop)
         server.execute("CHANGE MASTER TO master_delay = %s", seconds)
 
     def apply_without_delay(self, server: Server) -> str:
-        """Apply the relay log with the client.
+        """Apply the relay log by piping it through the command-line client.
 
-        MariaDB changes the delay only while both threads are stopped, and then deletes the relay log
-        (sql/sql_repl.cc, change_master).
+        The delay cannot simply be set to 0: MariaDB changes it only while both replication threads are stopped,
+        and then deletes the relay log (sql/sql_repl.cc, change_master).
         """
         server.execute(self.stop)
         errors = relay_log.apply(self.position(server), relay_log.files())

@@ -1,7 +1,8 @@
 """Replace the data directory with a received copy. The previous data is kept.
 
-A mount point cannot be renamed. Its previous data moves to a directory inside it, in which the copy also arrives.
-Neither the server nor mariabackup reads that directory (`ignore_db_dirs`); any other one would count as a schema.
+A data directory that is a mount point cannot be renamed. Its previous data moves to a subdirectory instead, in
+which the copy also arrives. The server and mariabackup skip that subdirectory (`ignore_db_dirs`); they would take
+any other subdirectory for a schema.
 """
 
 import os
@@ -48,8 +49,9 @@ def put_in_place() -> str:
 def exchange(disposable: bool, owner: pwd.struct_passwd) -> str:
     """Replace the data inside a mount point. Return the directory with the previous data; "" if it is deleted.
 
-    No server starts without the directory `mysql`. It is moved away first and comes back last, so an interruption
-    leaves no data directory that looks complete. Then the previous data is in a directory with the suffix .part.
+    No server starts without the directory `mysql`. That directory is moved out first and moved in last, so an
+    interruption never leaves a data directory that looks complete. After an interruption, the previous data is in
+    a directory with the suffix ".part".
     """
     parts = [name for name in os.listdir(paths.aside()) if name.endswith(".part")]
     kept = os.path.join(paths.aside(), f"before-{time.strftime('%Y%m%dT%H%M%S')}")
@@ -67,7 +69,7 @@ def exchange(disposable: bool, owner: pwd.struct_passwd) -> str:
 
 
 def move(source: str, target: str, order: Callable[[str], bool]) -> None:
-    """Move all data from one directory to another. order: sorts the names; those for which it is true are last."""
+    """Move all data from one directory to another. The names for which `order` returns true are moved last."""
     keep = (paths.aside(), os.path.join(paths.DATA, "lost+found"))
     for name in sorted(os.listdir(source), key=order):
         if os.path.join(source, name) not in keep:

@@ -1,4 +1,4 @@
-"""The relay log of MariaDB, and applying it without the replication threads."""
+"""Save MariaDB's relay log, and apply it without the replication threads."""
 
 import os
 import shutil
@@ -40,15 +40,15 @@ def saved_folder() -> str:
 
 
 def saved_files() -> list[str]:
-    """Return the files of that copy, in order."""
+    """Return the files of the saved relay log, in order."""
     names = sorted(os.listdir(saved_folder())) if os.path.isdir(saved_folder()) else []
     return [os.path.join(saved_folder(), name) for name in names]
 
 
 def save() -> None:
-    """Save the relay log by links, which remain when the server deletes it.
+    """Save the relay log as hard links, which survive when the server deletes the original files.
 
-    An existing copy is older, and remains: the replica has not received these changes again.
+    If a saved relay log already exists, it is kept, because the replica has not yet received its changes again.
     """
     if os.path.isdir(saved_folder()):
         return

@@ -1,11 +1,12 @@
 """Resume replication of MariaDB without losing received changes.
 
-A replica that uses GTIDs deletes its relay log when both threads start (sql/slave.cc, start_slave_threads), and
-receives that part again. If the source is lost by then, so are writes that it acknowledged because this node had
-received them. So a replica applies its relay log first.
+A replica that uses GTIDs deletes its relay log when both replication threads start (sql/slave.cc,
+start_slave_threads), and requests those changes again. If the source is lost by then, the changes are lost too,
+although the source acknowledged them to clients because this node had received them. A replica therefore applies
+its relay log first.
 
-A replica with a delay must not apply it yet. It keeps a copy of the relay log until it has received the same
-changes again. If the source does not send them, the replica applies the copy at once.
+A delayed replica must not apply its relay log yet. It keeps a copy of the log until it has received the same
+changes again. If the source does not send them, the replica applies that copy immediately.
 """
 
 import shutil
@@ -22,8 +23,8 @@ from cluster_node.mysql.replica import ReplicaStatus
 from cluster_node.replication.mariadb import relay_log
 from cluster_node.replication.settings import read_settings
 
-SOURCE_SECONDS = 20  # until the source answers
-STUCK_SECONDS = 30  # without new changes
+SOURCE_SECONDS = 20  # how long to wait for the source to answer
+STUCK_SECONDS = 30  # time without new changes after which the source is given up
 
 
 def resume(server: Server, source: ReplicaStatus) -> str:

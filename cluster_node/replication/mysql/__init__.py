@@ -1,1 +1,1 @@
-"""What is different with MySQL."""
+"""The parts of replication that are specific to MySQL."""

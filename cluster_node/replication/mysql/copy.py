@@ -1,7 +1,7 @@
 """Copy all data with MySQL's clone plugin, over TLS.
 
-The receiver starts an empty server, which fetches the data and restarts with it (MySQL's manual, "Cloning Remote
-Data"). The previous data is moved away before, so the data directory can be a mount point.
+The receiving node starts an empty server, which clones the data and restarts with it (MySQL's manual, "Cloning
+Remote Data"). The previous data is moved away first, so this also works if the data directory is a mount point.
 """
 
 import os
@@ -22,12 +22,12 @@ from cluster_node.replication.engines import engine
 from cluster_node.replication.follow import follow
 from cluster_node.replication.settings import Settings, read_settings
 
-OTHER_SECONDS = 120  # until the other node is ready
+OTHER_SECONDS = 120  # how long to wait for the other node to be ready
 COPY_SECONDS = 86400
-# Errors after which another attempt can work: the donor's server restarts, as it does if its commits waited for
-# replicas. A clone that began before the restart cannot be continued.
+# Errors that are worth a retry. They occur when the donor's server restarts, which it does if its commits were
+# waiting for replicas. A clone that began before that restart cannot be continued.
 TEMPORARY = ("Connect failed", "could not find existing clone")
-CONNECTION_LOST = (2006, 2013)  # the server restarts with the copy
+CONNECTION_LOST = (2006, 2013)  # expected, because the server restarts after the clone
 PROGRESS = (
     "SELECT CAST(SUM(estimate) AS SIGNED) AS expected, CAST(SUM(data) AS SIGNED) AS received"
     " FROM performance_schema.clone_progress"
@@ -35,7 +35,7 @@ PROGRESS = (
 
 
 def wait_until_sent() -> None:
-    """Return when the receiver has fetched its copy, or if it does not connect. The receiver reports errors."""
+    """Wait until the receiver has finished cloning, or has not connected in time. The receiver reports errors."""
     deadline, connected = time.monotonic() + OTHER_SECONDS, False
     server = service.connect()
     while connected or time.monotonic() <= deadline:
@@ -56,7 +56,7 @@ def receive(donor: str, source: str) -> dict[str, Any]:
     report(count, count, "starting")
     server = wait_for_restart(settings)
     server.execute(engine().stop)
-    server.execute(engine().forget_source)  # the source of the donor
+    server.execute(engine().forget_source)  # the clone contains the donor's replication settings
     follow(source)
     report(count, count, "done")
     seconds = round(time.monotonic() - began, 1)
@@ -82,7 +82,7 @@ def start_empty_server() -> str:
 
 
 def keep_data() -> str:
-    """Move the data to a directory beside its own, and return the new one. The data of a mount point is copied."""
+    """Move the data to a new directory next to the data directory, and return that. A mount point is copied."""
     aside = old_data.new_folder()
     if not os.path.ismount(paths.DATA):
         os.rename(paths.DATA, aside)
@@ -94,7 +94,7 @@ def keep_data() -> str:
     if free < needed + old_data.RESERVE:
         service.start()
         raise RefusedError(
-            f"there is no room beside {paths.DATA} to keep the previous data: {needed >> 20} MB are needed, "
+            f"there is no room next to {paths.DATA} to keep the previous data: {needed >> 20} MB are needed, "
             f"{free >> 20} MB are free"
         )
     os.mkdir(aside)
@@ -110,7 +110,7 @@ def content() -> list[str]:
 
 
 def clone(settings: Settings, donor: str) -> None:
-    """Let the server fetch the copy. Raises RefusedError if it fails."""
+    """Make the server clone the donor. Raises RefusedError if that fails."""
     server, address = service.connect(COPY_SECONDS), settings.address(donor)
     server.execute("SET GLOBAL clone_valid_donor_list = %s", f"{address}:{settings.port}")
     server.execute("SET GLOBAL super_read_only = OFF")  # read_only stays ON
@@ -123,7 +123,7 @@ def clone(settings: Settings, donor: str) -> None:
 
 
 def try_clone(server: Server, sql: str, *values: str) -> list[str]:
-    """Fetch the copy, and record the progress. Return the errors."""
+    """Run one attempt to clone, and record its progress. Return the errors."""
     errors: list[str] = []
     work = threading.Thread(target=execute_clone, args=(server, errors, sql, *values))
     work.start()
@@ -156,7 +156,7 @@ def watch(connection: int, errors: list[str]) -> None:
             )
             server.execute(f"KILL {connection}")
     except pymysql.MySQLError:
-        return  # the server restarts
+        return  # the server is restarting
     count = received or old_data.size(paths.DATA)
     report(count, max(expected, count), "copying")
 
@@ -170,7 +170,7 @@ def wait_for_restart(settings: Settings) -> Server:
             if server.value("SELECT @@GLOBAL.super_read_only"):
                 break
         except pymysql.MySQLError:
-            pass  # it was about to end
+            pass  # the server was just shutting down
         time.sleep(0.3)
     if engine().never_used(server, settings):
         raise RefusedError(f"its server restarted without the copy\n{service.last_messages()}")

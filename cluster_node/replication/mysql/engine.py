@@ -20,8 +20,8 @@ from cluster_node.replication.settings import Settings
 
 START_RECEIVING = "START REPLICA IO_THREAD"
 UNUSED_PORT = 1  # no server listens there
-# What the package does with an empty data directory at its first start (postinst). `mysqld --initialize` then ends
-# by itself: SHUTDOWN in this script might end it too early.
+# The statements that the package's postinst script runs for an empty data directory. SHUTDOWN is left out: `mysqld
+# --initialize` exits by itself, and SHUTDOWN might end it too early.
 FIRST_STATEMENTS = """USE mysql;
 INSTALL PLUGIN auth_socket SONAME 'auth_socket.so';
 ALTER USER 'root'@'localhost' IDENTIFIED WITH 'auth_socket';
@@ -42,13 +42,13 @@ class MySQL(Engine):
     forget_source = "RESET REPLICA ALL"
     kill = "KILL"
 
-    close, open = "SET GLOBAL super_read_only = ON", "SET GLOBAL read_only = OFF"  # each also sets the other
+    close, open = "SET GLOBAL super_read_only = ON", "SET GLOBAL read_only = OFF"  # each sets both variables
     let_root_write = "SET GLOBAL super_read_only = OFF"  # read_only stays ON
     wait_for_replicas = ("SET GLOBAL rpl_semi_sync_source_enabled = ON",)
     stop_waiting_for_replicas = ("SET GLOBAL rpl_semi_sync_source_enabled = OFF",)
 
     def state(self, server: Server) -> dict[str, Any]:
-        """Return its state. `master` is false if the server stopped waiting for replicas after its timeout."""
+        """See the base class. `master` is false if the server timed out waiting for replicas."""
         own = server.rows("SELECT @@GLOBAL.read_only AS read_only, @@GLOBAL.gtid_executed AS position")[0]
         # The variable does not exist before the plugin is configured.
         enabled = server.rows("SHOW GLOBAL VARIABLES LIKE 'rpl\\_semi\\_sync\\_source\\_enabled'")
@@ -72,7 +72,7 @@ class MySQL(Engine):
         return not server.rows("SELECT 1 FROM mysql.user WHERE user = %s", settings.user)
 
     def stored_password(self, server: Server) -> str | None:
-        """Return it from the server's own tables (MySQL's manual, "Replication Metadata Repositories")."""
+        """Read the password from the server's tables (MySQL's manual, "Replication Metadata Repositories")."""
         rows = server.rows("SELECT User_password AS password FROM mysql.slave_master_info")
         return rows[0]["password"] if rows else None
 
@@ -111,7 +111,7 @@ class MySQL(Engine):
         return bool(server.value("SELECT GTID_SUBSET(%s, @@GLOBAL.gtid_executed)", position))
 
     def extra_transactions(self, server: Server, settings: Settings, node: str) -> str:
-        """Return what it applied or received and the node lacks. Replication would start without an error."""
+        """Return the applied or received GTIDs that `node` lacks. MySQL itself would not report them."""
         source = self.replica_status(server)
         own = ",".join(filter(None, (self.position(server), source.received if source else "")))
         account = settings.user, settings.passwords[0]
@@ -123,7 +123,7 @@ class MySQL(Engine):
         server.execute("CHANGE REPLICATION SOURCE TO SOURCE_PASSWORD = %s", password)
 
     def stop_only_receiving(self, server: Server) -> None:
-        """Stop receiving, while the other thread runs. MySQL deletes the relay log if both are stopped."""
+        """Stop receiving, but keep the applier running. MySQL deletes the relay log if both threads stop."""
         server.execute(self.start_applying)
         server.execute(self.stop_receiving)
 
@@ -142,16 +142,16 @@ class MySQL(Engine):
         )  # fmt: skip
 
     def change_delay(self, server: Server, seconds: int) -> None:
-        """Set the delay while only receiving runs, so that MySQL keeps the relay log."""
+        """Set the delay while the receiver thread runs, so that MySQL keeps the relay log."""
         server.execute(START_RECEIVING)
         server.execute(self.stop_applying)
         server.execute("CHANGE REPLICATION SOURCE TO SOURCE_DELAY = %s", seconds)
 
     def apply_without_delay(self, server: Server) -> str:
-        """Set the delay to 0, with a source that does not exist.
+        """Set the delay to 0, and point the replica to an unused port so that it receives nothing.
 
-        The delay can be changed only while nothing is applied. MySQL then keeps the relay log only if the other
-        thread runs (sql/rpl_replica.cc, change_master).
+        The delay can be changed only while the applier is stopped. MySQL then keeps the relay log only if the
+        receiver thread is running (sql/rpl_replica.cc, change_master).
         """
         self.stop_only_receiving(server)
         server.execute("CHANGE REPLICATION SOURCE TO SOURCE_PORT = %s", UNUSED_PORT)
@@ -160,7 +160,7 @@ class MySQL(Engine):
         return ""
 
     def resume(self, server: Server, source: ReplicaStatus) -> dict[str, Any]:  # noqa: ARG002
-        """Start replication, unless a new copy still replicates from the source of its donor.
+        """Start replication, unless the data is a fresh clone that still has its donor's replication settings.
 
         With relay_log_recovery = OFF, MySQL applies its relay log, even if the source is unavailable, and then
         receives later changes. This was tested with kill -9 while receiving and while applying.

@@ -349,7 +349,7 @@ def test_an_error_of_the_record_file_is_raised(door: Door, monkeypatch: pytest.M
     writing.start()
     with pytest.raises(TimeoutError, match="disk full"):
         writing.wait_for(1, 0.5)
-    with pytest.raises(RuntimeError, match="could not keep its account"):
+    with pytest.raises(RuntimeError, match="could not record its results"):
         writing.stop()
 
 

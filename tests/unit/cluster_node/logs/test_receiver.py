@@ -80,7 +80,7 @@ def test_an_rsyslog_that_could_not_bind_is_restarted(monkeypatch: pytest.MonkeyP
 
     def report(accepted: bool) -> None:
         notifications.append(accepted)
-        if len(notifications) == 2 * rsyslog.DEAF_CHECKS + 1:
+        if len(notifications) == 2 * rsyslog.CLOSED_PORT_CHECKS + 1:
             process.stopping.set()
 
     monkeypatch.setattr(process, "start", start)
@@ -90,7 +90,7 @@ def test_an_rsyslog_that_could_not_bind_is_restarted(monkeypatch: pytest.MonkeyP
     )  # the address exists from the third start on
     monkeypatch.setattr(rsyslog, "INTERVAL", 0.001)
     assert rsyslog.receive(process, StoredLogs({}, 0), 0, report) == 0
-    few = rsyslog.DEAF_CHECKS
+    few = rsyslog.CLOSED_PORT_CHECKS
     assert starts == [0, few - 1, 2 * few - 1]
     assert notifications == [True] * (few - 1) + [False] * (few + 1) + [True]
 
