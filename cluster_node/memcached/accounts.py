@@ -1,4 +1,4 @@
-"""The accounts of Memcached, in a database of SASL. The server reads it at each login."""
+"""Write the accounts of Memcached to its SASL database, which the server reads at each login."""
 
 import socket
 import subprocess

@@ -32,7 +32,7 @@ class Client:
         return self._call(GET, key)[1]
 
     def set(self, key: str, value: str, seconds: int) -> None:
-        """Store a value for some seconds."""
+        """Store a value that expires after `seconds`."""
         self._call(SET, key, value, struct.pack(">II", 0, seconds))
 
     def statistics(self) -> dict[str, str]:
@@ -58,7 +58,7 @@ class Client:
         return key, value
 
     def _read(self, length: int) -> bytes:
-        """Return so many bytes."""
+        """Read exactly `length` bytes."""
         data = self._answers.read(length)
         if len(data) < length:
             raise ConnectionError("Memcached closed the connection")
@@ -67,7 +67,7 @@ class Client:
 
 @contextmanager
 def connection(settings: Settings, verify: bool = True) -> Iterator[socket.socket]:
-    """Connect to this node's server, with TLS if it has a certificate. verify: whether that must be valid."""
+    """Connect to this node's server, with TLS if it has a certificate. `verify` checks that certificate."""
     with socket.create_connection((settings.address, settings.port), SECONDS) as plain:
         if not settings.authority:
             yield plain
@@ -81,7 +81,7 @@ def connection(settings: Settings, verify: bool = True) -> Iterator[socket.socke
 
 @contextmanager
 def session(settings: Settings) -> Iterator[Client]:
-    """Connect to this node's server, and log in if it has accounts. All of them have the same rights."""
+    """Connect to this node's server, and log in if it has accounts. Any account will do: all are equal."""
     with connection(settings) as connected, connected.makefile("rb") as answers:
         client = Client(connected, answers)
         if settings.accounts:

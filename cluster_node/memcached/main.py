@@ -1,7 +1,10 @@
-"""Memcached on this node: memcached STEP. Fails with a reason and exit code 1.
+"""Manage Memcached on this node. Usage: memcached STEP
 
-write_accounts: before the start, create the accounts; reload: apply changed accounts, or a renewed certificate;
-check: fail if the server does not answer.
+  write_accounts   create the accounts; run this before the server starts
+  reload           apply changed accounts, or a renewed certificate
+  check            fail if the server does not answer
+
+On failure, the program prints the reason and exits with code 1.
 """
 
 import sys
@@ -21,7 +24,7 @@ def reload(settings: Settings) -> None:
     if settings.accounts:
         write_accounts(settings)
     elif settings.authority:
-        # The old certificate may have expired, and the command has no secret.
+        # Do not verify: the old certificate may have expired, and the command contains nothing secret.
         with connection(settings, verify=False) as connected, connected.makefile("rb") as answers:
             connected.sendall(b"refresh_certs\r\n")
             if (answer := answers.readline().decode().strip()) != "OK":

@@ -12,8 +12,9 @@ SETTINGS_FILE = "/etc/cluster/memcached/node.json"
 class Settings:
     """Settings of one server.
 
-    authority: the file with the root certificate; empty without TLS. accounts: passwords by name; empty if clients
-    do not log in.
+    Attributes:
+        authority: The file with the root certificate, or "" if the server does not use TLS.
+        accounts: The password of each account, by name. Empty if clients do not log in.
     """
 
     cache: str

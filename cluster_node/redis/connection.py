@@ -9,11 +9,17 @@ from typing import Any, NamedTuple
 from cluster_node.base.errors import RefusedError
 
 SECONDS = 2.0
-ANY_BYTES = "surrogateescape"  # keys and values can have bytes that are not UTF-8, and return unchanged
+ANY_BYTES = "surrogateescape"  # preserves bytes in keys and values that are not valid UTF-8
 
 
 class Login(NamedTuple):
-    """An account. authority: the file with the root certificate; passwords: during a rotation, there are two."""
+    """What a client needs to log in.
+
+    Attributes:
+        authority: The file with the root certificate.
+        user: The name of the account.
+        passwords: The passwords to try in turn. During a rotation, there are two.
+    """
 
     authority: str
     user: str

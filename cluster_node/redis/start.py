@@ -48,10 +48,11 @@ def choose_role(settings: Settings) -> None:
 
 
 def wait_for_primary(settings: Settings, last: str) -> str:
-    """Return the address of the primary. last: the one to assume if no Sentinel answers.
+    """Return the address of the primary. If no Sentinel answers, the address `last` is assumed.
 
     A primary that crashed waits for the failover, because its replicas can have writes that are not on its disk.
-    If it started, they would copy its older data. Raises RefusedError if no failover happens within a minute.
+    If it started as the primary, the replicas would copy its older data. Raises RefusedError if no failover
+    happens within a minute.
     """
     deadline = time.monotonic() + FAILOVER_SECONDS
     while (chosen := primary(settings) or last) == settings.address and (peers := possibly_ahead(settings)):
@@ -68,7 +69,8 @@ def wait_for_primary(settings: Settings, last: str) -> str:
 def possibly_ahead(settings: Settings) -> dict[str, Peer]:
     """Return the other servers that may have writes that this one lacks, by node.
 
-    Unreachable ones count only if no other node is reachable. Otherwise, one lost node would stop the cache.
+    Unreachable servers count only if this node reaches no other node at all. If they always counted, one lost
+    node would stop the cache.
     """
     peers = on_all(others(settings, settings.servers), lambda address: peer(settings, address))
     if set(peers.values()) == {Peer.UNREACHABLE} and not reaches_a_sentinel(settings):
@@ -77,7 +79,7 @@ def possibly_ahead(settings: Settings) -> dict[str, Peer]:
 
 
 def peer(settings: Settings, address: str) -> Peer:
-    """Return the state of another server. The kernel accepts connections also for one that is overloaded."""
+    """Return the state of another server. An overloaded one is SILENT: its kernel still accepts connections."""
     try:
         state = server(settings, address)
     except ConnectionRefusedError:
@@ -95,12 +97,12 @@ def reaches_a_sentinel(settings: Settings) -> bool:
 
 
 def others(settings: Settings, addresses: Mapping[str, str]) -> dict[str, str]:
-    """Return these addresses without that of this node."""
+    """Return the given addresses by node, without this node's own address."""
     return {node: address for node, address in addresses.items() if address != settings.address}
 
 
 def forget_removed_nodes(settings: Settings) -> None:
-    """Remove nodes that left the topology from the file of Sentinel. They would count for its majority."""
+    """Remove nodes that left the topology from Sentinel's file. They would still count towards its majority."""
     path = Path(settings.sentinel_state, SENTINEL)
     lines = read_lines(path)
     if list(current(lines, settings)) != lines:

@@ -106,9 +106,10 @@ def join() -> dict[str, Any]:
 
 
 def remove_unreachable(settings: Mapping[str, Any], members: ensemble.Members) -> dict[int, str]:
-    """Remove former members that this node cannot reach, and return the others.
+    """Remove former members that this node cannot reach, and return the remaining members.
 
-    A machine that left the topology does not accept connections of new nodes. While it leads, none can join.
+    A machine that left the topology accepts no connections from new nodes. While it is the leader, no new node
+    can join.
     """
     leaving = [number for number in former(settings, members) if not accepts_members(members[number])]
     leaving = leaving[: len(members) - LEAST_MEMBERS]

@@ -18,10 +18,10 @@ argument_specs:
       memcached_accounts:
         type: list
         elements: dict
-        description: Accounts for SASL. Without any, clients do not log in.
+        description: Accounts with which clients log in (SASL). If the list is empty, no login is required.
         options:
           name: {type: str, required: true, description: Name of the account.}
-          secret: {type: str, required: true, description: Name of the secret with its password.}
+          secret: {type: str, required: true, description: Name of the secret with the account's password.}
       memcached_certificate:
         type: str
         description: Directory with cert.pem and key.pem; empty for no TLS.
