@@ -111,8 +111,8 @@ def stream(source: Host, live: Live, seed: str, count: int, tell: Callable[[str,
 
 def pipe(host: Host, command: str, stdin: Any) -> "subprocess.Popen[bytes]":
     """Start a command on a node as root, with pipes for its input and output."""
-    words = f"sudo -n sh -c {ssh.quoted(command)}" if host.vars["ansible_become"] else command
-    return subprocess.Popen([*ssh.argv(host), words], stdin=stdin, stdout=subprocess.PIPE, stderr=subprocess.PIPE)
+    words = [*ssh.argv(host), ssh.as_root(host, command)]
+    return subprocess.Popen(words, stdin=stdin, stdout=subprocess.PIPE, stderr=subprocess.PIPE)
 
 
 def step_on_all(live: Live, nodes: Sequence[str], *words: str, stdin: str = "") -> dict[str, dict[str, Any]]:

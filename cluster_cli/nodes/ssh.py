@@ -60,11 +60,9 @@ def run(
     options: Iterable[str] = (),
 ) -> Answer:
     """Run a shell command on a node, by default as root. The timeout is in seconds."""
-    if sudo and host.vars["ansible_become"]:
-        command = "sudo -n sh -c " + quoted(command)
     try:
         done = subprocess.run(
-            [*argv(host, *options), command],
+            [*argv(host, *options), as_root(host, command) if sudo else command],
             input=stdin,
             capture_output=True,
             text=True,
@@ -74,6 +72,11 @@ def run(
     except subprocess.TimeoutExpired:
         return Answer(host.name, 124, "", f"no answer within {timeout:g} s")
     return Answer(host.name, done.returncode, done.stdout, done.stderr)
+
+
+def as_root(host: Host, command: str) -> str:
+    """Return a shell command that runs `command` as root: with sudo, unless the node's SSH user needs none."""
+    return f"sudo -n sh -c {quoted(command)}" if host.vars["ansible_become"] else command
 
 
 def quoted(text: str) -> str:

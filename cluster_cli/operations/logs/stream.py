@@ -12,10 +12,9 @@ from cluster_cli.nodes import ssh
 def lines(hosts: Sequence[Host], command: str) -> Iterator[tuple[str, str]]:
     """Yield (node, line) of a command on all hosts, until all have ended or the caller stops."""
     queue: Queue[tuple[str, str] | None] = Queue()
-    as_root = "sudo -n sh -c " + ssh.quoted(command)
+    commands = [[*ssh.argv(host), ssh.as_root(host, command)] for host in hosts]
     processes = [
-        subprocess.Popen([*ssh.argv(host), as_root], stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
-        for host in hosts
+        subprocess.Popen(words, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True) for words in commands
     ]
     for host, process in zip(hosts, processes, strict=True):
         threading.Thread(target=pump, args=(host.name, process, queue), daemon=True).start()
