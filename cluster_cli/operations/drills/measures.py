@@ -102,11 +102,11 @@ def moments(
 
     Returns:
         detected: When another node first changed its state.
-        taken_over: When another node took over a virtual IP.
+        taken_over: When another node took over a virtual IP, or began to accept writes.
         served_again: When the last affected client got an answer again.
     """
     others = [(at - began, text) for at, name, text in changes if name != node and began < at < ended]
-    taken = next((at for at, text in others if text.startswith("takes")), None)
+    taken = next((at for at, text in others if text.startswith(("takes", "accepts writes"))), None)
     noticed = [
         client.outages[0][1] for client in clients if client.outages and client.outages[0][0] < ended - began
     ]

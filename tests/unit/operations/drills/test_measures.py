@@ -52,3 +52,8 @@ def test_moments_come_from_the_other_nodes() -> None:
     found = moments(changes, "lb1", 100, 115, [client])
     assert found == {"detected": 0.5, "taken_over": 0.5, "served_again": 0.75}
     assert moments([], "lb1", 100, 115, []) == {"detected": None, "taken_over": None, "served_again": None}
+
+
+def test_a_new_primary_has_taken_over() -> None:
+    changes = [(101.0, "lb1", "stops using main/db1"), (103.0, "db2", "accepts writes")]
+    assert moments(changes, "db1", 100, 115, [])["taken_over"] == 3.0
