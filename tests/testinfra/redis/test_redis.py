@@ -2,6 +2,7 @@
 
 import json
 import secrets
+import shlex
 import socket
 from pathlib import Path
 
@@ -46,6 +47,7 @@ def has(part):
 
 
 has_server, has_sentinel = has("servers"), has("sentinels")
+PING_WITHOUT_TLS = r"""exec 3<>"/dev/tcp/$1/$2" && echo connected && printf 'PING\r\n' >&3 && timeout 2 cat <&3"""
 COLLECT = {
     "server": lambda node: units.state("cluster-cache") if has_server(node) else "true",
     "sentinel": lambda node: units.state("cluster-sentinel") if has_sentinel(node) else "true",
@@ -54,9 +56,8 @@ COLLECT = {
     "client": Program(CLIENT, (KEY,)),
     "majority": "python3 -IB /usr/local/lib/cluster/redis check_sentinel",
     "files": "stat -c '%U:%G %a' /etc/cluster/redis/* | sort -u",
-    "plain": lambda node: (
-        f"exec 3<>/dev/tcp/{node.vars['redis_address']}/{node.vars['redis_port']} && "
-        "printf 'PING\\r\\n' >&3 && timeout 2 cat <&3"
+    "plain": lambda node: shlex.join(
+        ["bash", "-c", PING_WITHOUT_TLS, "ping", node.vars["redis_address"], str(node.vars["redis_port"])]
     ),
 }
 
@@ -82,7 +83,10 @@ def test_a_write_reaches_every_server(node, observed):
 def test_clients_need_a_password_and_tls(node, observed):
     if has_server(node):
         assert answer(observed["client"])["anonymous"].startswith("WRONGPASS")
-        assert "PONG" not in observed["plain"].stdout
+        plain = observed["plain"].stdout
+        assert plain.startswith("connected"), observed["plain"]
+        assert "PONG" not in plain
+        assert "NOAUTH" not in plain, "the server answers without TLS"
 
 
 def test_sentinels_agree_and_have_a_majority(node, inventory, observed, observed_on):
