@@ -42,7 +42,7 @@ def ended(code: int) -> dict[str, Any]:
 
 def report(*records: dict[str, Any], picture: Picture = PICTURE) -> dict[str, Any]:
     endpoints = [Endpoint("shop", "http://10.0.0.100/", ("web1", "web2"))]
-    facts = {"who": "eva", "host": "desk", "pid": 7, "args": ["lab"]}
+    facts = {"who": "eva", "host": "desk", "pid": 7, "args": {"nodes": ["web1", "web2"], "only": []}}
     return build([STARTED, *records], picture, endpoints, "ab" * 32, facts, VERSIONS)
 
 
@@ -81,7 +81,8 @@ def test_the_dict_says_what_happened_and_is_json() -> None:
     assert made["endpoints"] == [
         {"name": "shop", "url": "http://10.0.0.100/", "served_by": ("web1", "web2"), "tls_only": False},
     ]
-    assert made["by"] == {"who": "eva", "host": "desk", "args": ["lab"]}
+    assert made["by"] == {"who": "eva", "host": "desk", "args": {"nodes": ["web1", "web2"], "only": []}}
+    assert "<dt>nodes</dt><dd><code>web1, web2</code></dd>" in to_html(made)
 
 
 def test_verification_is_a_matrix_with_a_row_for_the_whole_cluster() -> None:
