@@ -32,6 +32,8 @@ def command(cluster: Path, form: str, write: Path | None, live: bool) -> None:
     from cluster_cli.render.picture import picture
     from cluster_cli.render.workspace import Workspace
 
+    if live and form != "svg":
+        click.echo("warning: --live has no effect without -f svg", err=True)
     workspace = Workspace.open(cluster)
     drawing = picture(workspace.topology, workspace.inventory)
     text = svg(drawing, health(workspace) if live else None) if form == "svg" else mermaid(drawing)
