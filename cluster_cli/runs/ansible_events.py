@@ -16,7 +16,7 @@ STATUSES: dict[str, TaskStatus] = {
     "runner_on_skipped": "skipped",
 }
 Raw = dict[str, Any]
-SPEC_TASK = "Validating arguments against arg spec"
+SPEC_TASK = "Validating arguments against arg spec"  # only in playbooks of the user
 MAX_DIFF = 20_000
 PROGRESS = re.compile(r"(?P<kind>progress of|note on) (?P<node>\S+): (?P<text>.+)")  # plugin_utils/progress.py
 

@@ -31,6 +31,9 @@ from cluster_cli.security.secrets.redact import NO_SECRETS, Redactor
 
 FORKS = 25
 KEPT_LINES = 200
+# Ansible checks the variables of each role in a task with the tag `always`. These are a fifth of all tasks, and the
+# variables come from a validated topology. Facts are still gathered, because that task has the tags of its play.
+WITHOUT_ARGUMENT_CHECKS = "--skip-tags=always"
 
 
 @dataclass(frozen=True)
@@ -158,9 +161,11 @@ def run_ansible(
     """
     from ansible_runner.interface import init_runner  # slow to import
 
-    playbook = stages[0].file or data / "run.yml"
+    playbook, options = stages[0].file or data / "run.yml", ["--diff", *(["--check"] if check else [])]
     if not stages[0].file:
-        playbook.write_text(json.dumps([{"import_playbook": str(playbook_of(stage))} for stage in stages]))
+        imports = [{"import_playbook": str(playbook_of(stage)), "tags": [stage.name]} for stage in stages]
+        playbook.write_text(json.dumps(imports))
+        options.append(WITHOUT_ARGUMENT_CHECKS)
 
     supervised = Supervised(data / "supervisor.pid")
 
@@ -174,7 +179,7 @@ def run_ansible(
         playbook=str(playbook),
         inventory=str(inventory_file),
         limit=",".join(limit) or None,
-        cmdline="--diff" + (" --check" if check else ""),
+        cmdline=" ".join(options),
         envvars=dict(variables),
         settings={"pexpect_timeout": 1, "pexpect_use_poll": True, "suppress_output_file": True},
         event_handler=take,

@@ -9,6 +9,7 @@ from typing import Any
 from ansible import constants
 from ansible.plugins.callback import CallbackBase
 from ansible.plugins.loader import filter_loader, lookup_loader, test_loader
+from ansible.template import Templar, trust_as_template
 
 DOCUMENTATION = r"""
 name: preload
@@ -38,6 +39,7 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]
             lookup_loader.get(f"cluster.core.{path.stem}")
         for loader in (filter_loader, test_loader):
             list(loader.all())
+        Templar().template(trust_as_template("{{ [1] | length }}"))  # builds the lexer of Jinja
         if constants.DEFAULT_STRATEGY.startswith("mitogen"):
             use_all_processors()
         gc.collect()
