@@ -1,10 +1,12 @@
-"""A strict test server for logs with the protocol of Elasticsearch or Loki, which Debian does not package.
+"""A strict test server with the log API of Elasticsearch or Loki, which Debian does not package.
 
 Usage: log_endpoints.py KIND ADDRESS PORT FOLDER AUTHORIZATION [CERTIFICATE KEY]
 
-KIND: elasticsearch or loki. FOLDER: receives accepted records in KIND.json, one per line, and duplicates in
-KIND.again. AUTHORIZATION: a file with the required header; if it is empty, all requests are accepted. See
-"Bulk API" (Elasticsearch), and "Loki HTTP API" and "Request validation and rate limits" (Loki).
+- KIND is `elasticsearch` or `loki`.
+- FOLDER receives the accepted records in KIND.json, one per line, and duplicates in KIND.again.
+- AUTHORIZATION is a file with the required header. If the file is empty, all requests are accepted.
+
+See "Bulk API" (Elasticsearch), and "Loki HTTP API" and "Request validation and rate limits" (Loki).
 """
 
 import json
@@ -159,7 +161,7 @@ def handler(endpoint: Elasticsearch | Loki, lock: threading.Lock, authorization:
 def serving(
     kind: str, address: str, port: int, folder: Path, authorization: Path, *tls: str
 ) -> ThreadingHTTPServer:
-    """Return the listening server. tls: certificate and key."""
+    """Return the listening server. `tls` is empty, or the paths of a certificate and its key."""
     store = Store(folder, kind)
     endpoint = Elasticsearch(store) if kind == "elasticsearch" else Loki(store)
     server = ThreadingHTTPServer((address, port), handler(endpoint, store.lock, authorization))

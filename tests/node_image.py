@@ -1,10 +1,11 @@
 """Install the packages of all roles in the node image, so that the labs of a test run do not install them again.
 
 The packages are those that the topologies of the molecule scenarios need. A package that its role does not declare
-is therefore missing in the image, too. Labs use the image because it has the name of the usual one.
+is therefore missing in the image, too. The extended image takes the name of the standard node image, so that labs
+use it.
 
-    python -m tests.node_image            build it
-    python -m tests.node_image restore    give the name back to the usual image
+    python -m tests.node_image            build the extended image
+    python -m tests.node_image restore    give the name back to the standard image
 """
 
 import hashlib
@@ -21,9 +22,9 @@ from cluster_cli.lab.workspace_lab import suite_of
 from cluster_cli.render.workspace import Workspace
 from tests.paths import ROOT
 
-USUAL = "-usual"  # end of the name of the usual image
+USUAL = "-usual"  # suffix under which the standard image is kept meanwhile
 # Services are disabled until a role configures them. Each node copies the new directories of /var/lib at its first
-# boot, because overlayfs does not allow to rename those of the image.
+# boot, because overlayfs cannot rename directories of the image.
 INSTALL = r"""set -eu
 export DEBIAN_FRONTEND=noninteractive
 folders() { find /var/lib -mindepth 1 -maxdepth 2 -type d | grep -Ev '/(apt|dpkg|systemd)/' | sort; }
@@ -63,7 +64,7 @@ rm -rf /tmp/* /var/tmp/*
 
 
 def packages() -> list[str]:
-    """Return the packages of all nodes with the usual release in the scenarios."""
+    """Return the packages of all scenario nodes that have the default Debian release."""
     spaces = [Workspace.open(path) for path in sorted((ROOT / "molecule").glob("*/topology.yml"))]
     return sorted(
         {
@@ -92,16 +93,16 @@ def build(engine: Engine, name: str, script: str) -> str:
 
 
 def restore(engine: Engine, name: str) -> None:
-    """Give the name back to the usual image, if another one has it."""
+    """Give the standard image its name back, if the extended image has taken it."""
     if engine.has_image(name + USUAL):
         engine.run("tag", name + USUAL, name)
         engine.run("rmi", name + USUAL)
 
 
 def main(words: list[str]) -> int:
-    """Give the name to the image with all packages, or back to the usual one.
+    """Give the name of the node image to the extended image, or with `restore` back to the standard one.
 
-    After an error, the tests use the usual one, and take longer.
+    After an error, the tests use the standard image, and take longer.
     """
     try:
         engine, usual = Engine.detect("podman"), recipe()

@@ -30,7 +30,7 @@
 - name: Set up databases
   ansible.builtin.import_playbook: ../../playbooks/database.yml
 
-- name: Set up the servers of database copies
+- name: Set up the backup sources
   hosts: backup_source
   gather_facts: true
   become: true

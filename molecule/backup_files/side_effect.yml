@@ -1,5 +1,5 @@
 ---
-- name: Break the server of file backups by hand
+- name: Break the file backup service by hand
   hosts: backup_files
   gather_facts: true
   become: true

@@ -1,5 +1,5 @@
 ---
-- name: Break the server of database copies by hand
+- name: Break the backup source service by hand
   hosts: backup_source
   gather_facts: true
   become: true

@@ -1,5 +1,5 @@
 ---
-# This scenario replaces those of the roles whose faults side_effect.yml imports.
+# Tests several roles in one lab. `make test` runs it instead of the scenarios that side_effect.yml imports.
 ansible:
   playbooks:
     converge: ../shared/site.yml

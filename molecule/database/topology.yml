@@ -1,4 +1,4 @@
-# A Galera group of two nodes, and an arbiter that also has the backups and the monitoring.
+# A Galera group of two nodes, and an arbiter that is also the backup and monitoring node.
 name: m-database
 provider: podman
 network: {subnet: 10.89.147.0/25}

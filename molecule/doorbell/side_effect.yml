@@ -1,5 +1,5 @@
 ---
-- name: Break the doorbell by hand
+- name: Break the database health check (doorbell) by hand
   hosts: doorbell
   gather_facts: true
   become: true

@@ -5,7 +5,7 @@
 - name: Set up certificates
   ansible.builtin.import_playbook: ../../playbooks/certificates.yml
 
-- name: Set up the copies
+- name: Set up the GlusterFS servers
   hosts: glusterfs
   gather_facts: true
   become: true

@@ -1,4 +1,4 @@
-# A time server without a virtual IP, which also has the monitoring.
+# A time server without a virtual IP, which is also the monitoring node.
 name: m-node-exporter
 provider: podman
 network: {subnet: 10.89.85.0/26}

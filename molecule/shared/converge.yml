@@ -2,10 +2,10 @@
 - name: Record the running services
   ansible.builtin.import_playbook: services_before.yml
 
-# The name of a scenario is that of its role, and may continue with a dash and the variant.
+# A scenario is named after its role, optionally with a dash and a variant, such as replication-mysql.
 - name: Apply the role of the scenario
   hosts: "{{ lookup('ansible.builtin.env', 'MOLECULE_SCENARIO_NAME', default='base') | split('-') | first }}"
-  # Drills use Ansible's own strategy, other runs what scripts/molecule sets.
+  # `make drill-roles` uses Ansible's own strategy. Other runs use the one that scripts/molecule sets.
   strategy: >-
     {{ 'linear' if lookup('ansible.builtin.env', 'CLUSTER_DRILL') == '1'
        else lookup('ansible.builtin.env', 'ANSIBLE_STRATEGY', default='linear') }}

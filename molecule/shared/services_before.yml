@@ -9,7 +9,7 @@
         executable: /bin/bash
         cmd: |
           set -o pipefail
-          # without services that start and end by themselves
+          # The list omits services that start and end by themselves
           systemctl list-units --type=service --state=running --plain --no-legend |
           awk '$1 !~ /^(systemd-|user@|dbus|cluster-backup.*@)|getty/ {print $1}' |
           xargs systemctl show -p Id,InvocationID,StateChangeTimestampMonotonic >/run/services

@@ -1,4 +1,4 @@
-# Three nodes with all services that store data for applications, apart from databases, and with all logs.
+# Three nodes with all services that store data for applications, apart from databases, and with log collection.
 name: m-stores
 provider: podman
 network: {subnet: 10.89.184.0/24}

@@ -12,41 +12,41 @@ from cluster_cli.security.secrets.redact import notations
 PERIOD = 0.05  # seconds between two searches
 OLD = 20  # number of searches after which a process is read less often, to save processor time
 LARGEST = 64 * 1024 * 1024
-# Directories in which other programs than the package manager write.
+# Directories to which programs other than the package manager write.
 WRITABLE = ("/etc", "/var", "/root", "/home", "/srv", "/opt", "/run", "/tmp", "/dev/shm", "/usr/local")
 
 
 class Canaries:
-    """Known texts that must not appear anywhere."""
+    """Known secrets (canaries) that must not appear anywhere."""
 
     def __init__(self, secrets: Iterable[str]) -> None:
         self.needles = sorted({form for text in secrets for form in notations(text)})
         self._any = re.compile(b"|".join(re.escape(needle.encode()) for needle in self.needles))
 
-    def sing_in(self, content: bytes) -> bool:
-        """Return whether data contains one of them."""
+    def found_in(self, content: bytes) -> bool:
+        """Return whether `content` contains one of the secrets."""
         return self._any.search(content) is not None
 
     def in_files(self, *roots: Path) -> Iterator[Path]:
-        """Return the files in these places that contain one."""
+        """Yield the files at or below `roots` that contain a secret."""
         for root in roots:
             for path in [root] if root.is_file() else root.rglob("*"):
-                if is_plain(path) and self.sing_in(path.read_bytes()):
+                if is_plain(path) and self.found_in(path.read_bytes()):
                     yield path
 
     def on_node(self, container: str) -> dict[str, str]:
-        """Return the files of a lab node that contain one, with mode and owner ("640 root:_chrony")."""
+        """Return the files of a lab node that contain a secret, with mode and owner such as "640 root:_chrony"."""
         asked = "\n".join(
             needle for needle in self.needles if "\n" not in needle
-        )  # each of its lines is a pattern, too
+        )  # the single lines of a longer secret are already among the needles
         found = (
             inside(container, ["grep", "-rlaFs", "--devices=skip", "-f", "-", *WRITABLE], asked).decode().split()
         )
         return {path: inside(container, ["stat", "-c", "%a %U:%G", path]).decode().strip() for path in found}
 
     def in_journal_of(self, container: str) -> bool:
-        """Return whether the journal of a lab node contains one."""
-        return self.sing_in(inside(container, ["journalctl", "--no-pager", "-o", "export"]))
+        """Return whether the journal of a lab node contains a secret."""
+        return self.found_in(inside(container, ["journalctl", "--no-pager", "-o", "export"]))
 
 
 def is_plain(path: Path) -> bool:
@@ -58,7 +58,7 @@ def is_plain(path: Path) -> bool:
 
 
 def inside(container: str, command: list[str], given: str = "") -> bytes:
-    """Return the output of a command in a lab node. given: its standard input."""
+    """Return the output of a command in a lab node, with `given` as its standard input."""
     words = ["podman", "exec", "-i", container, *command]
     return subprocess.run(words, input=given.encode(), capture_output=True, check=False).stdout
 
@@ -66,8 +66,12 @@ def inside(container: str, command: list[str], given: str = "") -> bytes:
 class Watch:
     """Searches the arguments and environment of all processes on this machine and in its containers.
 
-    New processes are read in every search, because they may start another program, and older ones once a second.
-    seen: everything it has found; looks: number of searches.
+    New processes are read in every search, because they may start another program. Older ones are read once a
+    second.
+
+    Attributes:
+        seen: Every command line and environment that was read.
+        looks: Number of searches so far.
     """
 
     def __init__(self) -> None:

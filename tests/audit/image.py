@@ -52,7 +52,7 @@ def image() -> Path:
     name = hashlib.sha256(repr((PACKAGES, FINISH, SUITE)).encode()).hexdigest()[:12]
     folder = cache_dir() / f"machine-{name}"
     if not (folder / "base.qcow2").exists():
-        for old in filter(Path.is_dir, cache_dir().glob("machine-*")):  # beside them are the locks of other images
+        for old in filter(Path.is_dir, cache_dir().glob("machine-*")):  # lock files have this prefix, too
             shutil.rmtree(old)
         folder.mkdir()
         build(folder)

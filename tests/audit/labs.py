@@ -1,4 +1,4 @@
-"""Topologies of several audits."""
+"""Topologies that several audits share."""
 
 BOTH_ENGINES = """\
 provider: podman
@@ -16,5 +16,5 @@ web: {shop: {nodes: [web1]}}
 
 
 def both_engines(name: str, subnet: str) -> str:
-    """Return a haproxy and an nginx load balancer with one web server, and two time servers."""
+    """Return a topology with an haproxy and an nginx load balancer, one web server, and two time servers."""
     return f"name: {name}\nnetwork: {{subnet: {subnet}}}\n{BOTH_ENGINES}"

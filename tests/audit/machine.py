@@ -25,7 +25,7 @@ SSH_OPTIONS = ("StrictHostKeyChecking=no", "UserKnownHostsFile=/dev/null", "Conn
 
 
 def missing() -> str:
-    """Return the programs that this host lacks for a virtual machine."""
+    """Return what this host lacks to run a virtual machine, or an empty string."""
     programs = [name for name in ("qemu-system-x86_64", "qemu-img", "mmdebstrap", "ip") if not shutil.which(name)]
     if os.geteuid() != 0:
         return "root, for a network namespace"
@@ -92,7 +92,7 @@ class Machine:
         )
 
     def wait_up(self) -> float:
-        """Wait until sshd answers at the management address, and return the seconds."""
+        """Wait until sshd answers at the management address, and return the seconds waited."""
         return wait_for("SSH", lambda: self.greets("10.89.134.31"), BOOT_SECONDS, every=0.5)
 
     def cable(self, number: int, plugged: bool) -> None:
@@ -105,7 +105,7 @@ class Machine:
             link.recv(4096)
 
     def greets(self, address: str, source: str = "", seconds: float = 2) -> bool:
-        """Return whether sshd answers at this address, from the switches. source: address of the client."""
+        """Return whether sshd answers at `address` to a client in the switches' namespace, bound to `source`."""
         with self.namespace():
             try:
                 with socket.create_connection((address, 22), seconds, (source, 0) if source else None) as link:

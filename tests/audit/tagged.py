@@ -14,7 +14,7 @@ REQUEST, REPLY = 1, 2
 
 
 def asked_over_vlan(interface: str, tag: int, target: str, source: str, seconds: float = 5) -> str:
-    """Send an ARP request for `target` in a VLAN, and return the hardware address of the answer, or nothing."""
+    """Send an ARP request for `target` in a VLAN, and return the MAC address that answers, or ""."""
     with wire(interface) as link:
         own = link.getsockname()[
             4

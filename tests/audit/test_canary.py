@@ -103,7 +103,7 @@ def rotate(found: Evidence, name: str) -> None:
 
 def test_processes_were_searched(evidence: Evidence) -> None:
     codes = {what: done.code for what, done in evidence.done.items()}
-    print(f"{evidence.watch.looks} looks at all processes, {len(evidence.watch.seen)} different texts, {codes}")
+    print(f"{evidence.watch.looks} searches of all processes, {len(evidence.watch.seen)} different texts, {codes}")
     assert codes == dict.fromkeys(codes, 0) | {"failing": 1}, evidence.done
     assert len(evidence.texts) >= len(needed_secrets(evidence.workspace.topology)) + len(ROTATED)
     assert evidence.watch.looks > 100
@@ -115,17 +115,17 @@ def test_processes_were_searched(evidence: Evidence) -> None:
 
 def test_no_process_shows_a_secret(evidence: Evidence) -> None:
     canaries = evidence.canaries
-    assert [text for text in evidence.watch.seen if canaries.sing_in(text)] == []
+    assert [text for text in evidence.watch.seen if canaries.found_in(text)] == []
 
 
 def test_output_of_commands_contains_no_secrets(evidence: Evidence) -> None:
     canaries = evidence.canaries
     outputs = {what: (done.out + done.err).encode() for what, done in evidence.done.items()}
-    assert [what for what, text in outputs.items() if canaries.sing_in(text)] == []
+    assert [what for what, text in outputs.items() if canaries.found_in(text)] == []
 
 
 def test_files_on_this_machine_contain_no_secrets(evidence: Evidence) -> None:
-    """Searches journals, reports, run directories and remains, except the two files that store secrets."""
+    """Searches journals, reports, run directories and temporary files. Only the two key files may have secrets."""
     paths = evidence.workspace.paths
     key = Path(os.environ["XDG_CONFIG_HOME"]) / "cluster" / paths.name / "vault-key"
     roots = [paths.state, key.parent, evidence.folder, evidence.scratch, Path("~/.ansible").expanduser()]
@@ -162,7 +162,7 @@ def test_the_search_finds_planted_secrets(evidence: Evidence, tmp_path: Path) ->
     for words, env in ((["sleep", "2"], {"PASSWORD": canary}), (["sh", "-c", f"sleep 2; : {canary}"], {})):
         with Watch() as watch:
             subprocess.run(words, env={**os.environ, **env}, check=True)
-        assert any(canaries.sing_in(text) for text in watch.seen)
+        assert any(canaries.found_in(text) for text in watch.seen)
 
 
 def test_a_secret_in_the_topology_is_replaced_by_its_name(evidence: Evidence) -> None:

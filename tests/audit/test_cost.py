@@ -12,18 +12,18 @@ from tests.e2e.conftest import running
 from tests.e2e.support.command import CHECKOUT
 
 PAIRS = int(os.environ.get("CLUSTER_COST_PAIRS", "2"))
-BOUND = 1.85  # 1.66 measured: seven nodes share two cores, and verification has twice as much to look at
+BOUND = 1.85  # 1.66 measured: seven nodes share two cores, and verification has twice as many checks
 
 
 def lab(name: str, third: int) -> dict[str, Any]:
-    """Return the lab of the README with another name."""
+    """Return the lab of the README with another name, and with `third` as the third octet of its subnet."""
     text = (CHECKOUT / "inventories/lab/topology.yml").read_text()
     found: dict[str, Any] = yaml.safe_load(text.replace("10.89.40.", f"10.89.{third}."))
     return found | {"name": name}
 
 
 def with_everything(tree: dict[str, Any]) -> dict[str, Any]:
-    """Return the lab with operators and an audit trail, too."""
+    """Return the topology with operators and an audit trail added."""
     people = {"alice": {"role": "admin"}, "bob": {"role": "operator"}, "carol": {"role": "read-only"}}
     return tree | {"access": {"operators": people}, "audit": {"collectors": tree["time"]["servers"]}}
 

@@ -47,7 +47,7 @@ def ended(machine: Machine) -> bool:
     return machine.ssh("systemctl is-active cluster-drill; ls -d /run/cluster-drill", check=False) == "inactive"
 
 
-def test_a_full_disk_is_empty_again(machine: Machine) -> None:
+def test_a_filled_disk_is_freed_afterwards(machine: Machine) -> None:
     assert break_it(machine, "fill", path="/var/tmp")
     assert int(machine.ssh(FREE)) < 1000
     wait_for("the end", lambda: ended(machine), 4 * SECONDS, every=1)
@@ -72,7 +72,7 @@ def test_a_machine_without_network_accepts_logins(machine: Machine) -> None:
     assert "cluster_drill" not in machine.ssh("nft list tables")
 
 
-def test_late_packets_are_in_time_again(machine: Machine) -> None:
+def test_the_packet_delay_is_removed_afterwards(machine: Machine) -> None:
     assert break_it(machine, "delay", milliseconds=100)
     assert "netem" in machine.ssh("tc qdisc show")
     wait_for("the end", lambda: ended(machine), 4 * SECONDS, every=1)

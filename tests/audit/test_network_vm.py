@@ -101,7 +101,7 @@ def test_a_second_run_changes_nothing(machine: Machine) -> None:
     assert done.json["changed"] == 0
 
 
-def test_a_bond_outlives_either_cable(machine: Machine) -> None:
+def test_a_bond_survives_the_loss_of_either_cable(machine: Machine) -> None:
     for number in (1, 2):
         machine.cable(number, plugged=False)
         took = wait_for("the other cable to carry on", lambda: machine.greets("10.89.124.31"), 30)
@@ -121,7 +121,7 @@ def test_a_vlan_carries_its_own_traffic_and_no_other(machine: Machine) -> None:
     assert other == ""
 
 
-def test_a_route_leads_back(machine: Machine) -> None:
+def test_a_static_route_works_and_is_repaired(machine: Machine) -> None:
     assert machine.greets("10.89.124.31", source=ROUTED, seconds=10)
     machine.ssh("ip route del 10.99.0.0/24")
     assert not machine.greets("10.89.124.31", source=ROUTED)

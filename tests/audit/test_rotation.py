@@ -52,9 +52,12 @@ def opens(address: str, value: str) -> int:
 
 @dataclass
 class Reader:
-    """A client that always reads the statistics with the current password.
+    """A client that keeps reading the statistics page with the password that is current at each moment.
 
-    steps: steps of the rotation that it has seen; refused: answers that refused a valid password.
+    Attributes:
+        steps: The steps of the rotation during which it has read the page.
+        refused: The responses that rejected a valid password.
+        asked: Number of requests.
     """
 
     stack: Stack

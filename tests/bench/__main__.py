@@ -1,7 +1,7 @@
 """Compare tools in a first run, a run without changes, and a run with one changed weight.
 
 Usage: python -m tests.bench [ROUNDS]. All tools set up the same four nodes, one after the other.
-`cluster up` is first. The others install the accounts, files and units that it left there. The image of the nodes
+`cluster up` is first. The other tools install the accounts, files and units that it created. The node image
 includes all packages. These differences remain:
 
 - Only `cluster up` and `ansible-playbook` check the configuration, change redundant nodes one at a time, and wait
@@ -58,9 +58,10 @@ def new_nodes(folder: Path) -> Iterator[None]:
 
 
 def runs_of(tool: Tool, contents: dict[int, Sequence[Content]]) -> Iterator[tuple[str, Usage]]:
-    """Let a tool set up new nodes. Yield what each kind of run used.
+    """Let a tool set up new nodes, and yield each kind of run with its resource use.
 
-    contents: what the nodes should have, for each weight of the web server. The first tool adds what is missing.
+    Args:
+        contents: What the nodes should have, by the weight of the web server. The first tool fills this in.
     """
     with new_nodes(tool.folder):
         hosts = Workspace.open(tool.folder).inventory.hosts
@@ -94,7 +95,7 @@ def cell(usages: Usages, kind: str, tool: type[Tool], key: str) -> str:
 
 
 def main(rounds: int) -> None:
-    """Measure all tools so many times. Print the result, also after an error or Ctrl-C."""
+    """Measure all tools `rounds` times. Print the result, also after an error or Ctrl-C."""
     usages = defaultdict(list)
     with tempfile.TemporaryDirectory(prefix="cluster-bench-") as place:
         os.environ |= {"XDG_STATE_HOME": f"{place}/state", "XDG_CONFIG_HOME": f"{place}/config"}

@@ -1,4 +1,4 @@
-"""Read what `cluster up` left on the nodes. The other tools install the same."""
+"""Read the accounts, files and units that `cluster up` created, so that the other tools can install them."""
 
 import base64
 import io
@@ -11,7 +11,7 @@ from cluster_cli.contract.host import Host
 from cluster_cli.nodes import ssh
 from cluster_cli.render.workspace import Workspace
 
-# The ledger on a node lists what the roles changed.
+# ledger.json on a node lists what the roles changed.
 LIST = """
 import json, os, pwd
 ledger, before = (json.load(open(f"/var/lib/cluster/{name}.json")) for name in ("ledger", "before"))
@@ -26,7 +26,7 @@ print(json.dumps({
 
 @dataclass(frozen=True)
 class Content:
-    """What a node has. archive: a tar of its files in base64."""
+    """The packages, accounts, units and files of a node. `archive` is a base64-encoded tar of the files."""
 
     host: Host
     packages: tuple[str, ...]

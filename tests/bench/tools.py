@@ -37,7 +37,7 @@ def call(*words: str | Path, cwd: Path = ROOT) -> None:
 
 
 class Tool:
-    """A tool that sets up the nodes of a cluster. folder: directory of the topology."""
+    """A tool that sets up the nodes of the cluster whose topology is in `folder`."""
 
     name: str
 

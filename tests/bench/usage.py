@@ -11,7 +11,7 @@ from cluster_cli.contract.host import Host
 from cluster_cli.nodes import ssh
 
 TICKS = os.sysconf("SC_CLK_TCK")
-# Sums up utime, stime, cutime and cstime of all processes (proc_pid_stat(5)). PID 1 has those of ended processes.
+# Sums up utime, stime, cutime and cstime of all processes (proc_pid_stat(5)). Ended ones count under PID 1.
 NODE_TICKS = (
     "cat /proc/[0-9]*/stat | awk '{ sub(/.*\\) /, \"\"); sum += $12 + $13 + $14 + $15 } END { print sum }'"
 )
@@ -19,7 +19,13 @@ NODE_TICKS = (
 
 @dataclass(frozen=True)
 class Usage:
-    """Seconds. own: processor time of the tool and the nodes; machine: of the whole machine."""
+    """The time that a run took, in seconds.
+
+    Attributes:
+        wall: Elapsed time.
+        own: Processor time of the tool and the nodes.
+        machine: Processor time of the whole machine.
+    """
 
     wall: float
     own: float
@@ -32,7 +38,7 @@ class Usage:
 
 
 def measure(hosts: Iterable[Host], work: Callable[[], None]) -> Usage:
-    """Return what a piece of work uses. hosts: the nodes that it changes."""
+    """Call `work`, which changes `hosts`, and return the time that it used."""
     hosts = tuple(hosts)
     before, machine, began = own_seconds(hosts), machine_seconds(), monotonic()
     work()

@@ -27,10 +27,10 @@ class Checkout:
         path.write_text(path.read_text().replace(defect.old, defect.new))
 
     def run(self, words: Sequence[str], more: Mapping[str, str]) -> int:
-        """Run a program of the virtual environment, and return its exit code. more: environment variables.
+        """Run a program of the virtual environment with `more` environment variables, and return its exit code.
 
-        The environment installs the original checkout as a path. PYTHONPATH comes before it, so that the program
-        and all processes that it starts import this copy. After Ctrl-C, the program can still remove its nodes.
+        The virtual environment points to the original checkout. PYTHONPATH takes precedence, so the program and
+        all its child processes import this copy. After Ctrl-C, the program gets time to remove its nodes.
         """
         tools = f"{self.folder}/.venv/bin:{os.environ['PATH']}"
         environment = {**os.environ, "PATH": tools, "PYTHONPATH": str(self.folder), **more}

@@ -7,9 +7,14 @@ from dataclasses import dataclass
 class Defect:
     """A defect, and the test that must fail because of it.
 
-    promise: what no longer holds. file: path in the checkout; it has the text `old` exactly once. group: one that
-    `make test` runs: `unit FILE`, `molecule SCENARIO` or `e2e GROUP`. test: name of the test function, which must
-    not depend on earlier tests. alone: whether its effects would hide other defects of the group.
+    Attributes:
+        promise: The behaviour that the defect breaks.
+        file: The path of the file in the checkout.
+        old: The text to replace. The file contains it exactly once.
+        new: Its replacement.
+        group: A group that `make test` runs: `unit FILE`, `molecule SCENARIO` or `e2e GROUP`.
+        test: The name of the test function. It must not depend on earlier tests.
+        alone: Whether the defect is planted alone, because it would hide other defects of its group.
     """
 
     promise: str

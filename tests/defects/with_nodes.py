@@ -100,7 +100,7 @@ WITH_NODES = (
         "goal=chosen.goal",
         'goal=""',
         "e2e backup",
-        "test_a_moment_under_writers_is_restored_exactly",
+        "test_a_position_during_writes_is_restored_exactly",
     ),
     Defect(
         "The journals of the nodes contain no secrets.",

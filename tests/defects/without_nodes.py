@@ -59,7 +59,7 @@ WITHOUT_NODES = (
         "if mark in environment_of(pid)",
         "if mark == environment_of(pid)",
         "unit tests/unit/runs/test_leftovers.py",
-        "test_the_next_run_sweeps",
+        "test_the_next_run_ends_remaining_processes",
     ),
     Defect(
         "The node that serves clients changes after the others.",

@@ -25,7 +25,7 @@ from .support.peek import AWAY, Peek
 
 @dataclass
 class Stack:
-    """A running lab. first: the result of the `up` that created it."""
+    """A running lab. `first` is the result of the `up` that created it."""
 
     folder: Path
     first: Done
@@ -68,7 +68,7 @@ class Stack:
 
 # Directory of labs that stay up after the tests, for the next run. It is for work on one failure, not for CI.
 KEPT = os.environ.get("CLUSTER_LABS")
-TOLD = 4000  # characters of a failure
+FAILURE_CHARACTERS = 4000  # how much of a failure is printed
 LOCKED = 75  # exit code while another run is active
 
 
@@ -84,7 +84,7 @@ def own_places(tmp_path_factory: pytest.TempPathFactory) -> None:
 def pytest_runtest_logreport(report: pytest.TestReport) -> None:
     """Print the reason of a failure at once, because the summary may come an hour later."""
     if report.failed and report.when == "call":
-        print(f"\n{report.longreprtext[-TOLD:]}\n", flush=True)
+        print(f"\n{report.longreprtext[-FAILURE_CHARACTERS:]}\n", flush=True)
 
 
 UP: list[Path] = []  # the labs of this session
@@ -96,7 +96,7 @@ def remove(folder: Path) -> None:
 
 
 def make_room() -> None:
-    """Remove the labs of earlier modules, because the machine has memory and inotify instances for few."""
+    """Remove the labs of earlier modules, because memory and inotify instances suffice for only a few labs."""
     while UP:
         remove(UP.pop())
 
@@ -129,7 +129,7 @@ def place(folder: Path) -> Path:
 
 @contextmanager
 def running(folder: Path, text: str, *options: str) -> Iterator[Stack]:
-    """Run a lab with this topology, and remove it at the end. options: of `up`, which also verifies the lab."""
+    """Run a lab with this topology, and remove it at the end. `options` are passed to `cluster up`."""
     folder = place(folder)
     try:
         done = kept(folder, text) or bring_up(folder, text, *options)

@@ -31,7 +31,7 @@ def login(lab: Stack, key: Path, name: str, command: str, node: str = "lb1") -> 
 
 
 def grant(lab: Stack, keys: Path, name: str, *more: str, key: str = "") -> str:
-    """Create a certificate, and return its id. key: name of the key pair, if it is not the operator's name."""
+    """Create a certificate, and return its id. `key` names the key pair; the default is the operator's name."""
     done = cluster("access", "grant", name, "-C", lab.folder, "--key", keys / f"{key or name}.pub", *more)
     assert done.code == 0, done
     return done.out.split(": ")[1].split(",")[0]
@@ -44,7 +44,7 @@ def certificates(lab: Stack) -> dict[str, str]:
 
 
 def test_a_one_minute_certificate_works(lab: Stack, keys: Path) -> None:
-    """test_an_expired_certificate_is_refused uses it again."""
+    """test_an_expired_certificate_is_refused uses this certificate again."""
     grant(lab, keys, "carol", "--for", "1m", key="short")
     assert login(lab, keys / "short", "carol", "true").returncode == 0
 
@@ -108,7 +108,7 @@ def test_the_callers_environment_and_folder_are_ignored(lab: Stack, keys: Path) 
     assert lab.on("lb1", "test -e /tmp/escaped || echo none") == "none\n"
 
 
-def test_an_operator_operates(lab: Stack, keys: Path) -> None:
+def test_an_operator_can_reload_restart_and_drain(lab: Stack, keys: Path) -> None:
     before = lab.on("lb1", "systemctl show -P InvocationID haproxy")
     assert login(lab, keys / "bob", "bob", "sudo -n cluster-operate reload haproxy").returncode == 0
     assert lab.on("lb1", "systemctl show -P InvocationID haproxy") == before, "a reload is no restart"
@@ -252,7 +252,7 @@ def test_changed_history_is_detected(lab: Stack) -> None:
 
 
 def test_an_expired_certificate_is_refused(lab: Stack, keys: Path) -> None:
-    """The first test created it, and it has usually expired by now."""
+    """The first test of this file created the certificate, which has usually expired by now."""
 
     def is_refused() -> bool:
         return DENIED in login(lab, keys / "short", "carol", "true").stderr

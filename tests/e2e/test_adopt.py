@@ -1,6 +1,6 @@
 """`cluster adopt`: machines in use become a cluster, and their clients notice at most a reload.
 
-One set-up is part of every run. The others are drills.
+`make test` runs one of the set-ups. `make drill` runs the others.
 """
 
 import json
@@ -29,11 +29,11 @@ SSH = """Host {name}
   UserKnownHostsFile {key}.known
   StrictHostKeyChecking accept-new
 """
-RELOAD_SECONDS = 1.2  # a connection during a reload can wait for the second attempt of TCP, a second later
+RELOAD_SECONDS = 1.2  # a connection during a reload may need a TCP retransmission, a second later
 
 
 def address_of(found: Machines, text: str) -> str:
-    """Return a text with the addresses of the machines."""
+    """Return `text` with its placeholders replaced by the addresses of the machines."""
     for number, address in enumerate(found.addresses.values(), 1):
         text = text.replace(f"NODE{number}", address)
     return text.replace("APP", found.addresses.get("app1", "")).replace("SHARED", str(found.subnet[SHARED]))
@@ -91,7 +91,8 @@ def in_use(request: pytest.FixtureRequest, tmp_path: Path) -> Iterator[tuple[Mac
 def take_over(found: Machines, set_up: SetUp, folder: Path, *options: str) -> None:
     """Take the machines over while clients send requests, and check that a second run changes nothing.
 
-    options: of `up`.
+    Args:
+        options: Further options for `cluster up`.
     """
     (config := folder / "ssh_config").write_text(
         "".join(SSH.format(name=name, address=each, key=found.key) for name, each in found.addresses.items())
@@ -119,7 +120,7 @@ def take_over(found: Machines, set_up: SetUp, folder: Path, *options: str) -> No
 
 
 def rows(found: Machines) -> set[int]:
-    """Return the different numbers of rows on the machines."""
+    """Return the set of the machines' row counts. It has one element if all machines agree."""
     count = "mariadb -BNe 'SELECT COUNT(*) FROM shop.orders'"
     return {int(found.run(name, count).stdout) for name in found.addresses}
 

@@ -28,7 +28,7 @@ from .support.monitoring_costs import (
 pytestmark = only_in_drills
 NETWORK = "10.89.83"
 VIP = f"{NETWORK}.100"
-SPARE, MORE = 12, 3  # percent of this machine's memory: reserve for the lab, and excess over the limit
+SPARE, MORE = 12, 3  # percent of memory: room for the lab below the alert's limit, and excess for the test
 COST_SECONDS = 90.0
 LONG = 3 * PATIENCE  # alerts that are not urgent fire later
 TOPOLOGY = f"""
@@ -88,7 +88,9 @@ os.makedirs(folder)
 with open(f"{folder}/cert.pem", "wb") as file:
     file.write(made.sign(key, hashes.SHA256()).public_bytes(serialization.Encoding.PEM))
 """
-SEE = "cluster-metrics prometheus-node-exporter"  # in a lab, a unit sees only the mounts that existed at its start
+METRICS_UNITS = (
+    "cluster-metrics prometheus-node-exporter"  # in a lab, a unit sees only the mounts that existed at its start
+)
 SITES = "/etc/nginx/nginx.conf"
 ZONE = "limit_req_zone $server_name zone=slow:1m rate=1r/s;"
 PLACES = (
@@ -143,7 +145,7 @@ def asked_for(path: str, clients: int) -> Iterator[None]:
 
 @pytest.fixture(scope="module")
 def limit() -> int:
-    """Return a limit for the alert of memory that the machine and the lab do not reach."""
+    """Return a threshold for the memory alert that this machine does not reach with the lab running."""
     return int(memory()[1]) + SPARE
 
 
@@ -165,7 +167,7 @@ def say(stack: Stack, node: str, sql: str) -> str:
 
 
 def test_monitoring_of_eleven_nodes_is_cheap(lab: Stack) -> None:
-    """The cost at the default interval."""
+    """Measures memory and processor time at the default interval."""
     place = lab.folder / "topology.yml"
     text = place.read_text(encoding="utf-8")
     place.write_text(text.replace("  interval: 2s\n  patience: 4s\n", ""), encoding="utf-8")
@@ -197,8 +199,8 @@ def up(stack: Stack, stage: str) -> None:
     assert done.code == 0, done
 
 
-def test_a_machine_runs_out(lab: Stack, receiver: Receiver, limit: int) -> None:
-    """Disks, inodes, memory and certificates."""
+def test_resource_shortages_fire_alerts(lab: Stack, receiver: Receiver, limit: int) -> None:
+    """Disks, inodes and memory run short, and certificates are about to expire."""
     wanted = {
         ("DiskFilling", "web1"),
         ("DiskFull", "lb1"),
@@ -208,7 +210,7 @@ def test_a_machine_runs_out(lab: Stack, receiver: Receiver, limit: int) -> None:
         ("CertificateAlmostExpired", "lb1"),
     }
     fill = "head -c {1}m /dev/zero > /srv/{0}/file"
-    made = "python3 -c '{}' /etc/cluster/certificates/old {} {}; systemctl restart " + SEE
+    made = "python3 -c '{}' /etc/cluster/certificates/old {} {}; systemctl restart " + METRICS_UNITS
     faults = {
         "web1": "\n".join(
             (
@@ -221,13 +223,13 @@ def test_a_machine_runs_out(lab: Stack, receiver: Receiver, limit: int) -> None:
     }
     with memory_taken(limit + MORE):
         provoke(lab, receiver, faults, wanted, LONG)
-    gone = f"rm -r /etc/cluster/certificates/old; systemctl restart {SEE}"
+    gone = f"rm -r /etc/cluster/certificates/old; systemctl restart {METRICS_UNITS}"
     lab.on("web1", "; ".join((NO_DISK.format("filling"), NO_DISK.format("many"), gone)))
     lab.on("lb1", "; ".join((NO_DISK.format("full"), gone)))
     over(receiver, wanted)
 
 
-def test_clients_get_errors_or_wait(lab: Stack, receiver: Receiver) -> None:
+def test_errors_and_slow_responses_fire_alerts(lab: Stack, receiver: Receiver) -> None:
     wanted = {("ErrorsServed", "shop")}
     lab.on("web1", BROKEN)
     with asked_for("/broken", 2):
@@ -237,11 +239,11 @@ def test_clients_get_errors_or_wait(lab: Stack, receiver: Receiver) -> None:
     with asked_for("/slow", 20):
         provoke(lab, receiver, {}, wanted, LONG)
     lab.on("web1", MENDED)
-    with asked_for("/", 4):  # by the mean of the last responses
+    with asked_for("/", 4):  # the alert uses the mean of the last responses
         over(receiver, wanted)
 
 
-def test_a_replica_is_late(lab: Stack, receiver: Receiver) -> None:
+def test_replication_lag_fires_an_alert(lab: Stack, receiver: Receiver) -> None:
     primary = lab.status()["databases"]["orders"]["primary"]
     late = next(node for node in ("rep2", "rep3") if node != primary)
     wanted = {("ReplicationLagging", late)}
@@ -313,7 +315,7 @@ def test_faults_of_the_monitoring_fire_alerts(lab: Stack, receiver: Receiver) ->
     over(receiver, wanted)
     receiver.failing = True
     lab.on("web1", "systemctl stop nginx")
-    wait_for("it to be noticed", lambda: fires(lab, "NotificationsFailing"), LONG, every=1)
+    wait_for("NotificationsFailing to fire", lambda: fires(lab, "NotificationsFailing"), LONG, every=1)
     receiver.failing = False
     lab.on("web1", "systemctl start nginx")
     over(receiver, {("NotificationsFailing", "mon1")})
@@ -321,7 +323,7 @@ def test_faults_of_the_monitoring_fire_alerts(lab: Stack, receiver: Receiver) ->
 
 
 def test_alerts_continue_after_a_monitoring_node_fails(lab: Stack, receiver: Receiver) -> None:
-    """Two monitoring nodes notify once, and the remaining one notifies of everything."""
+    """Two monitoring nodes send each notification once. If one fails, the other still sends all of them."""
     wanted = {("CertificateExpiring", "web1")}
     made = f"python3 -c '{CERTIFICATE}' /etc/cluster/certificates/old 80 20; systemctl restart cluster-metrics"
     receiver.summaries.clear()

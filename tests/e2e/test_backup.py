@@ -24,9 +24,9 @@ from cluster_node.drill.verdict import OK, UNKNOWN
 
 from .conftest import Stack, running
 from .support import dumps, sysbench
-from .support.backup_killed import ends_well, node_ends_well
-from .support.backup_lab import DIGESTS, OWN, SITE, SPOILED, Backups
-from .support.backup_points import all_are_exact
+from .support.backup_killed import check_killed_node_restore, check_killed_restore
+from .support.backup_lab import CHANGE_SITE, DIGESTS, OWN, SITE, Backups
+from .support.backup_points import check_random_restores
 from .support.backup_shop import Shop
 from .support.command import Done, wait_for
 from .support.data_tier import DRILL, only_in_drills
@@ -53,7 +53,7 @@ backup:
     site: {nodes: [db2, db3], paths: [/srv/site, /etc/issue]}
 """
 ROWS, PATIENCE, POINTS = 300, 180, 20
-BENCH_SECONDS, ALONE_SECONDS, SETTLING, COPIES = 600, 15, 3, 3  # seconds of sysbench beside full backups
+BENCH_SECONDS, ALONE_SECONDS, SETTLING, COPIES = 600, 15, 3, 3  # for sysbench during backups
 GENTLE, MAY_LOSE = 50, 0.15  # MB/s; share of transactions that applications may lose during a backup
 GCACHE_MEGABYTES = 128  # default size of the write-set cache of Galera
 MEGABYTES = int(os.environ.get("CLUSTER_BACKUP_MB", "300"))
@@ -88,8 +88,8 @@ def test_backups_start_automatically(backups: Backups) -> None:
     wait_for("the first copy", lambda: backups.ids("full"), 180, every=1)
 
 
-def test_a_moment_under_writers_is_restored_exactly(shop: Shop, backups: Backups) -> None:
-    """Full and incremental backup, and binary logs. Then rows are deleted, and the moment before is restored."""
+def test_a_position_during_writes_is_restored_exactly(shop: Shop, backups: Backups) -> None:
+    """After a full and an incremental backup, rows are deleted. A restore to an earlier position is exact."""
     with shop.ledger("orders") as ledger:
         ledger.wait_for(ROWS, PATIENCE)
         full = backups.run("--full")
@@ -111,29 +111,29 @@ def test_a_moment_under_writers_is_restored_exactly(shop: Shop, backups: Backups
     assert acknowledged - found, "nothing was written after the moment"
     print(f"{len(found)} of {len(acknowledged)} rows at {position}, in {done['seconds']} s: {done['stages']}")
     backups.verb("restore", "main", "--to", "scratch", "--discard")
-    assert full["node"] != shop.door, "the node that applications use gave the copy"
+    assert full["node"] != shop.app_node, "the node that applications use gave the copy"
     assert increment["kind"] == "incremental"
 
 
 @only_in_drills
-def test_moments_drawn_at_random_are_restored(shop: Shop, backups: Backups) -> None:
-    all_are_exact(shop, backups, POINTS)
+def test_random_points_in_time_are_restored(shop: Shop, backups: Backups) -> None:
+    check_random_restores(shop, backups, POINTS)
 
 
-def test_a_dump_under_writers_is_of_one_moment(shop: Shop, backups: Backups, tmp_path: Path) -> None:
-    dumps.is_of_one_moment(shop, backups, ROWS, tmp_path)
+def test_a_dump_during_writes_is_consistent(shop: Shop, backups: Backups, tmp_path: Path) -> None:
+    dumps.check_consistent_dump(shop, backups, ROWS, tmp_path)
 
 
 def test_a_table_is_dumped_and_loaded_elsewhere(shop: Shop, backups: Backups, tmp_path: Path) -> None:
-    dumps.one_table_goes_elsewhere(shop, backups, tmp_path)
+    dumps.check_table_dump(shop, backups, tmp_path)
 
 
 @only_in_drills
 def test_a_killed_dump_leaves_only_a_partial_file(shop: Shop, backups: Backups, tmp_path: Path) -> None:
-    dumps.killed_it_leaves_nothing_that_looks_good(backups, tmp_path, shop.nodes)
+    dumps.check_killed_dump(backups, tmp_path, shop.nodes)
 
 
-def test_status_shows_a_proven_restore(backups: Backups) -> None:
+def test_status_shows_a_passed_restore_test(backups: Backups) -> None:
     rows = backups.verb("backup", "verify", "main", "-o", "json").json["runs"]
     proof = next(each["result"] for each in rows if each["step"] == "prove")
     assert proof["rows"] > ROWS
@@ -147,9 +147,11 @@ def test_status_shows_a_proven_restore(backups: Backups) -> None:
     print(f"proof: {proof['rows']} rows, {proof['stages']}")
 
 
-def test_the_clusters_own_files_come_back(backups: Backups, tmp_path: Path) -> None:
+def test_the_topology_and_secrets_are_restored(backups: Backups, tmp_path: Path) -> None:
     """The restored files are equal, and open only with the keys of the recovery sheet."""
-    assert not own_of(backups.verb("backup", "run", "cluster", "-o", "json"))["new"], "up had not kept it"
+    assert not own_of(backups.verb("backup", "run", "cluster", "-o", "json"))["new"], (
+        "`up` had not stored the files"
+    )
     backups.verb("backup", "verify", "cluster")
     backups.verb("restore", "cluster", "--into", str(tmp_path / "own"))
     here = backups.stack.folder
@@ -173,8 +175,8 @@ def test_the_clusters_own_files_come_back(backups: Backups, tmp_path: Path) -> N
     assert json.loads(kept)["sealed"].startswith("$ANSIBLE_VAULT;")
 
 
-def test_files_of_nodes_come_back(backups: Backups, tmp_path: Path) -> None:
-    """They are restored to a directory of this machine and in place, with owners and modes, and undone."""
+def test_files_of_nodes_are_restored(backups: Backups, tmp_path: Path) -> None:
+    """Files are restored to a directory and in place, with owners and modes. Then the restore is undone."""
     there = {node: backups.stack.on(node, SITE).strip() for node in ("db2", "db3")}
     backups.verb("backup", "run", "site")
     again = backups.verb("backup", "run", "site", "-o", "json").json["runs"][0]["result"]
@@ -184,7 +186,7 @@ def test_files_of_nodes_come_back(backups: Backups, tmp_path: Path) -> None:
     page = (tmp_path / "site/db2/srv/site/deep/page").read_bytes()
     assert hashlib.sha256(page).hexdigest() == there["db2"].splitlines()[0].split()[0]
     assert (tmp_path / "site/db3/etc/issue").read_text().strip()
-    changed = {node: backups.stack.on(node, SPOILED + DIGESTS).strip() for node in there}
+    changed = {node: backups.stack.on(node, CHANGE_SITE + DIGESTS).strip() for node in there}
     assert all(changed[node] != there[node] for node in there)
     backups.verb("restore", "site", "--to", "cluster", "--yes")
     assert {node: backups.stack.on(node, DIGESTS).strip() for node in there} == there
@@ -209,7 +211,7 @@ def own_of(done: Done) -> dict[str, Any]:
     ],
     ids=["everything", "the program", "restic"],
 )
-def test_a_copy_that_is_killed_never_counts(backups: Backups, kill: str) -> None:
+def test_a_killed_backup_is_never_listed(backups: Backups, kill: str) -> None:
     before = backups.ids("full", "incremental")
     assert backups.stack.on("bak1", KILL.format(kill), 120).strip() != "success"
     assert backups.ids("full", "incremental") == before
@@ -239,7 +241,7 @@ def test_the_running_database_is_restored(shop: Shop, backups: Backups) -> None:
     assert shop.everywhere("kept") == [there] * len(shop.nodes)
     wait_for("a full copy of the new history", lambda: set(backups.ids("full")) - set(before), PATIENCE, every=1)
     with backups.quiet():  # after the retention policy was applied
-        assert min(before) in backups.ids("full"), "the copy went with which the moments of before begin"
+        assert min(before) in backups.ids("full"), "the first backup of the old history was deleted"
         backups.verb("restore", "main", "--to", "scratch", "--at", position, "--dry-run")
     shop.say("INSERT INTO kept (id, writer, sequence, payload) VALUES (2, 0, 1, '')")
     backups.verb("backup", "verify", "main")
@@ -318,7 +320,9 @@ def test_a_node_with_damaged_data_is_restored(shop: Shop, backups: Backups) -> N
     there = shop.everywhere("rotten")
     assert there == [there[0]] * len(shop.nodes)
     assert {each.number for each in ledger.records() if each.kind == OK} <= there[0]
-    assert len({backups.stack.on(node, POSITION) for node in shop.nodes}) == 1, "it counts otherwise"
+    assert len({backups.stack.on(node, POSITION) for node in shop.nodes}) == 1, (
+        "the nodes have different GTID positions"
+    )
     backups.run()
     backups.verb("backup", "verify", "main")
     assert "db3 was restored separately" in backups.verb("restore", "main", "--undo", "--yes", code=2).err
@@ -360,7 +364,7 @@ def test_a_killed_restore_of_a_node_is_finished_or_undone(
     shop: Shop, backups: Backups, stage: str, after: float, way: str
 ) -> None:
     """The restore is repeated or undone. Writes continue, and every node has all rows."""
-    node_ends_well(shop, backups, stage, after, way)
+    check_killed_node_restore(shop, backups, stage, after, way)
 
 
 @only_in_drills
@@ -401,8 +405,8 @@ def test_a_node_that_could_not_continue_is_not_restored(shop: Shop, backups: Bac
 def test_a_killed_restore_is_finished_or_undone(
     shop: Shop, backups: Backups, stage: str, after: float, way: str
 ) -> None:
-    """The restore is repeated or undone. The rows are those of the moment, or the previous ones."""
-    ends_well(shop, backups, stage, after, way)
+    """The restore is repeated or undone. The nodes then have the restored rows, or the previous ones."""
+    check_killed_restore(shop, backups, stage, after, way)
 
 
 @only_in_drills
@@ -421,7 +425,7 @@ def test_an_unwritable_store_is_reported(shop: Shop, backups: Backups, trouble: 
         wait_for("a fetch that fails", lambda: backups.state()["binlogs"].get("bad"), PATIENCE, every=1)
         assert not backups.stack.status()["healthy"]
     found = backups.ids("full", "incremental")
-    assert [each for each in before if each in found] == found, "what did not come whole is listed"
+    assert [each for each in before if each in found] == found, "an incomplete backup is listed"
     shop.say(f"INSERT INTO {trouble}_store (v) VALUES ('after')")
     backups.fetched_beyond(time.time())
     backups.verb("backup", "verify", "main")
@@ -430,7 +434,7 @@ def test_an_unwritable_store_is_reported(shop: Shop, backups: Backups, trouble: 
 
 
 @only_in_drills
-def test_a_source_that_is_killed_is_named(backups: Backups) -> None:
+def test_a_killed_backup_source_is_reported(backups: Backups) -> None:
     before = backups.ids("full", "incremental")
     lines = [
         "systemctl start --no-block cluster-backup@full:main",
@@ -499,35 +503,35 @@ def test_damage_is_found_and_named(backups: Backups, what: str) -> None:
         why = done.json["error"]["why"]
     assert re.search(error, why), why
     print(f"{what}: {why}")
-    if DRILL:  # for the next damage
+    if DRILL:  # check the repaired repository before the next case
         backups.verb("backup", "verify", "main")
 
 
 @only_in_drills
 def test_a_lost_node_leaves_no_gap(shop: Shop, backups: Backups) -> None:
-    a_giver_is_lost(shop, backups)
+    check_loss_of_the_source(shop, backups)
 
 
-def a_giver_is_lost(shop: Shop, backups: Backups) -> None:
+def check_loss_of_the_source(shop: Shop, backups: Backups) -> None:
     """The node that provided the last binary logs fails and returns. Another one continues at its position."""
     with shop.ledger("more") as ledger:
         ledger.wait_for(ROWS, PATIENCE)
         backups.fetched_beyond(time.time())
-        giver = str(backups.state()["binlogs"]["good"]["node"])
-        assert giver != shop.door
-        backups.stack.lab.kill(giver)
+        source = str(backups.state()["binlogs"]["good"]["node"])
+        assert source != shop.app_node
+        backups.stack.lab.kill(source)
         ledger.wait_for(ROWS, PATIENCE)
         backups.fetched_beyond(time.time())
-        heir = str(backups.state()["binlogs"]["good"]["node"])
+        successor = str(backups.state()["binlogs"]["good"]["node"])
         ledger.wait_for(ROWS, PATIENCE)
-    assert heir != giver
+    assert successor != source
     backups.verb("backup", "verify", "main")
-    backups.stack.lab.start(giver)
+    backups.stack.lab.start(source)
     backups.stack.settle(PATIENCE)
 
 
 @only_in_drills
-def test_figures(shop: Shop, backups: Backups) -> None:
+def test_duration_and_size_of_backups(shop: Shop, backups: Backups) -> None:
     """Compares the duration of backups with manual copies, and the size of incremental with full backups."""
     with closing(shop.connect()) as connection, connection.cursor() as cursor:
         cursor.execute("CREATE TABLE big (id INT PRIMARY KEY, v VARCHAR(1300))")
@@ -549,7 +553,7 @@ def test_figures(shop: Shop, backups: Backups) -> None:
         for start in range(0, MEGABYTES * 760, 5000):  # so that the store has no equal data
             anew = "UPDATE big SET v = RPAD(SHA2(v, 512), 1300, CONCAT(SHA2(v, 256), ' slate '))"
             cursor.execute(f"{anew} WHERE id BETWEEN %s AND %s", (start, start + 4999))
-    with backups.with_cores_of_their_own():
+    with backups.with_separate_cores():
         apart = backups.run("--full")
         apart_by_hand = hand_seconds(backups, apart["node"])
     print(f"where nodes share no cores: {apart['seconds']:.1f} s, by hand {apart_by_hand:.1f} s")
@@ -562,21 +566,21 @@ def test_figures(shop: Shop, backups: Backups) -> None:
 
 
 @only_in_drills
-def test_figures_of_applications(shop: Shop, backups: Backups) -> None:
+def test_effect_of_a_backup_on_applications(shop: Shop, backups: Backups) -> None:
     """Measures the effect of a backup on applications, on nodes that do not share cores."""
-    target = sysbench.Target(shop.stack, shop.door, shop.door, "main", shop.address, 3306, shop.password)
+    target = sysbench.Target(shop.stack, shop.app_node, shop.app_node, "main", shop.address, 3306, shop.password)
     sysbench.install(target)
-    with backups.with_cores_of_their_own():
+    with backups.with_separate_cores():
         alone, beside = foreground(target, backups)
         with backups.bounded(GENTLE):
             apart, gentle = foreground(target, backups)
     print(f"sysbench, transactions a second: {alone:.0f} alone, {beside:.0f} beside a copy ({beside / alone:.2f})")
-    print(f"the same at {GENTLE} MB/s: {apart:.0f}, {gentle:.0f} ({gentle / apart:.2f})")
+    print(f"with backups limited to {GENTLE} MB/s: {apart:.0f}, {gentle:.0f} ({gentle / apart:.2f})")
     assert min(beside / alone, gentle / apart) > 1 - MAY_LOSE
 
 
 @only_in_drills
-def test_figures_of_a_restore(shop: Shop, backups: Backups) -> None:
+def test_downtime_of_a_restore(shop: Shop, backups: Backups) -> None:
     """Compares the interruption by a restore with a copy of the files on the same disk."""
     shop.say("CREATE TABLE IF NOT EXISTS big (id INT PRIMARY KEY, v VARCHAR(1300))")
     rows = shop.everywhere("big")[0]
@@ -609,7 +613,7 @@ def hand_seconds(backups: Backups, node: str, more: str = "") -> float:
 
 
 def foreground(target: sysbench.Target, backups: Backups) -> tuple[float, float]:
-    """Return transactions per second of sysbench, without and beside full backups, alternately in one run."""
+    """Return sysbench's transactions per second without and during full backups, which alternate in one run."""
     spans: list[tuple[float, float]] = []
     with sysbench.running(target, BENCH_SECONDS) as bench:
         time.sleep(ALONE_SECONDS)

@@ -15,13 +15,13 @@ from cluster_node.mysql.gtid_sets import GtidSet
 
 from .conftest import Stack, running
 from .support import dumps
-from .support.backup_killed import ends_well, node_ends_well
+from .support.backup_killed import check_killed_node_restore, check_killed_restore
 from .support.backup_lab import OWN, Backups
-from .support.backup_points import all_are_exact
+from .support.backup_points import check_random_restores
 from .support.backup_shop import MysqlShop
 from .support.command import cluster, wait_for
 from .support.data_tier import only_in_drills
-from .test_backup import KILL, PATIENCE, ROWS, a_giver_is_lost, fit
+from .test_backup import KILL, PATIENCE, ROWS, check_loss_of_the_source, fit
 
 NODES = ("db1", "db2", "db3")
 TOPOLOGY = """
@@ -80,8 +80,8 @@ def test_backups_start_automatically(backups: Backups) -> None:
     wait_for("the first copy", lambda: backups.ids("full"), PATIENCE, every=1)
 
 
-def test_a_moment_under_writers_is_restored_exactly(shop: MysqlShop, backups: Backups) -> None:
-    """Backups during writes, and binary logs. Then rows are deleted, and the moment before is restored."""
+def test_a_position_during_writes_is_restored_exactly(shop: MysqlShop, backups: Backups) -> None:
+    """After backups during writes, rows are deleted. A restore to an earlier position is exact."""
     with shop.ledger("orders") as ledger:
         ledger.wait_for(ROWS, PATIENCE)
         backups.run("--full")
@@ -94,7 +94,7 @@ def test_a_moment_under_writers_is_restored_exactly(shop: MysqlShop, backups: Ba
     shop.say("DELETE FROM orders WHERE writer = 0")
     done = backups.verb("restore", "main", "--to", "scratch", "--at", position, "-o", "json").json
     assert done["copies"] == [made["id"]]
-    assert made["kind"] == "full", "MySQL has no copies of what changed"
+    assert made["kind"] == "full", "MySQL has no incremental backups"
     found = {int(line) for line in backups.restored("SELECT id FROM shop.orders").splitlines()}
     executed = "".join(backups.restored("SELECT @@GLOBAL.gtid_executed").replace("\\n", "").split())
     acknowledged = {each.number for each in ledger.records() if each.kind == OK}
@@ -105,20 +105,20 @@ def test_a_moment_under_writers_is_restored_exactly(shop: MysqlShop, backups: Ba
     assert acknowledged - found, "nothing was written after the moment"
     print(f"{len(found)} of {len(acknowledged)} rows at {position}, in {done['seconds']} s: {done['stages']}")
     backups.verb("restore", "main", "--to", "scratch", "--discard")
-    assert made["node"] != shop.door, "the node that applications use gave the copy"
+    assert made["node"] != shop.app_node, "the node that applications use gave the copy"
 
 
-def test_moments_drawn_at_random_are_restored(shop: MysqlShop, backups: Backups) -> None:
-    all_are_exact(shop, backups, 6)
+def test_random_points_in_time_are_restored(shop: MysqlShop, backups: Backups) -> None:
+    check_random_restores(shop, backups, 6)
 
 
-def test_a_second_of_the_clock_is_restored(shop: MysqlShop, backups: Backups) -> None:
-    """One row is older than the time, and one is newer."""
+def test_a_restore_to_a_timestamp_is_exact(shop: MysqlShop, backups: Backups) -> None:
+    """The row written before the timestamp is restored, and the row written after it is not."""
     shop.say("CREATE TABLE seconds (id INT PRIMARY KEY)")
     shop.say("INSERT INTO seconds VALUES (1)")
     clock = "date -u +%s"
-    began = int(backups.stack.on(shop.door, clock))
-    wait_for("the second after", lambda: int(backups.stack.on(shop.door, clock)) > began + 1, 10, every=0.2)
+    began = int(backups.stack.on(shop.app_node, clock))
+    wait_for("the second after", lambda: int(backups.stack.on(shop.app_node, clock)) > began + 1, 10, every=0.2)
     shop.say("INSERT INTO seconds VALUES (2)")
     moment = time.strftime("%Y-%m-%dT%H:%M:%S+00:00", time.gmtime(began + 1))
     backups.verb("restore", "main", "--to", "scratch", "--at", moment)
@@ -126,19 +126,19 @@ def test_a_second_of_the_clock_is_restored(shop: MysqlShop, backups: Backups) ->
     backups.verb("restore", "main", "--to", "scratch", "--discard")
 
 
-def test_a_dump_under_writers_is_of_one_moment(shop: MysqlShop, backups: Backups, tmp_path: Path) -> None:
-    dumps.is_of_one_moment(shop, backups, ROWS, tmp_path)
+def test_a_dump_during_writes_is_consistent(shop: MysqlShop, backups: Backups, tmp_path: Path) -> None:
+    dumps.check_consistent_dump(shop, backups, ROWS, tmp_path)
 
 
 def test_a_table_is_dumped_and_loaded_elsewhere(shop: MysqlShop, backups: Backups, tmp_path: Path) -> None:
-    dumps.one_table_goes_elsewhere(shop, backups, tmp_path)
+    dumps.check_table_dump(shop, backups, tmp_path)
 
 
 def test_a_killed_dump_leaves_only_a_partial_file(shop: MysqlShop, backups: Backups, tmp_path: Path) -> None:
-    dumps.killed_it_leaves_nothing_that_looks_good(backups, tmp_path, shop.nodes)
+    dumps.check_killed_dump(backups, tmp_path, shop.nodes)
 
 
-def test_status_shows_a_proven_restore(backups: Backups) -> None:
+def test_status_shows_a_passed_restore_test(backups: Backups) -> None:
     rows = backups.verb("backup", "verify", "main", "-o", "json").json["runs"]
     proof = next(each["result"] for each in rows if each["step"] == "prove")
     assert proof["rows"] > ROWS
@@ -159,7 +159,7 @@ def nothing_left(backups: Backups) -> bool:
     ["systemctl kill -s KILL cluster-backup@full:main", "pkill -KILL -u mysql -x restic"],
     ids=["everything", "restic"],
 )
-def test_a_copy_that_is_killed_never_counts(backups: Backups, kill: str) -> None:
+def test_a_killed_backup_is_never_listed(backups: Backups, kill: str) -> None:
     with backups.quiet():
         before = backups.ids("full")
         assert backups.stack.on("bak1", KILL.format(kill), 120).strip() != "success"
@@ -216,7 +216,8 @@ def test_one_table_is_restored_beside_the_live_one(shop: MysqlShop, backups: Bac
     done = backups.verb("restore", "main", "--table", "shop.goods", "--at", position, "-o", "json").json
     assert there == {1, 2, 3}
     found = backups.stack.on(
-        shop.door, f"{shop.client} --default-character-set=utf8mb4 -e 'SELECT * FROM {done['table']} ORDER BY id'"
+        shop.app_node,
+        f"{shop.client} --default-character-set=utf8mb4 -e 'SELECT * FROM {done['table']} ORDER BY id'",
     )
     assert [line.split("\t") for line in found.splitlines()] == [["1", "Käse", "2"], ["2", "a'b", "4"],
                                                                   ["3", "NULL", "6"]]  # fmt: skip
@@ -249,7 +250,7 @@ def test_a_node_with_damaged_data_is_restored(shop: MysqlShop, backups: Backups)
         done = backups.verb(*words, "--yes", "-o", "json").json
         ledger.wait_for(ROWS, PATIENCE)
         print(f"{node} after {done['seconds']} s: {done['stages']}; {ledger.acknowledged - before} rows meanwhile")
-    is_a_member_of_its_own(shop, backups, node)
+    check_restored_member(shop, backups, node)
     there = shop.everywhere("rotten")
     assert there == [there[0]] * len(NODES)
     assert {each.number for each in ledger.records() if each.kind == OK} <= there[0]
@@ -261,20 +262,20 @@ def test_a_node_with_damaged_data_is_restored(shop: MysqlShop, backups: Backups)
     backups.stack.settle(PATIENCE)
 
 
-def said_by_all(backups: Backups, sql: str) -> set[str]:
+def answers_of_all(backups: Backups, sql: str) -> set[str]:
     """Return the answers of all nodes' servers."""
     return {backups.stack.on(node, f'{backups.client} -BN -e "{sql}"') for node in NODES}
 
 
-def is_a_member_of_its_own(shop: MysqlShop, backups: Backups, node: str) -> None:
+def check_restored_member(shop: MysqlShop, backups: Backups, node: str) -> None:
     """Check that a node got no copy, is a full member of the group, accepts no writes, and has its settings."""
     backups.stack.on(node, OWN)
-    wait_for("the same set everywhere", lambda: len(said_by_all(backups, HAS)) == 1, 60)
+    wait_for("the same set everywhere", lambda: len(answers_of_all(backups, HAS)) == 1, 60)
     sql = "SELECT @@super_read_only, @@group_replication_clone_threshold, @@group_replication_bootstrap_group"
     assert backups.stack.on(node, f"{shop.client} -e '{sql}'").split() == ["1", "1000000", "0"]
-    assert len(said_by_all(backups, "SELECT @@server_uuid")) == len(NODES)
+    assert len(answers_of_all(backups, "SELECT @@server_uuid")) == len(NODES)
     rights = backups.stack.on(node, f"{shop.client} -e \"SHOW GRANTS FOR 'mysql'@'localhost'\"")
-    assert "INSERT" not in rights, "it may still do what only who replays may"
+    assert "INSERT" not in rights, "the account still has the rights that only the replay needs"
 
 
 def test_a_node_with_a_lost_disk_is_restored(shop: MysqlShop, backups: Backups) -> None:
@@ -285,7 +286,7 @@ def test_a_node_with_a_lost_disk_is_restored(shop: MysqlShop, backups: Backups) 
     backups.stack.on(node, EMPTIED)
     words = ("restore", "main", "--node", node)
     backups.verb(*words, "--yes")
-    is_a_member_of_its_own(shop, backups, node)
+    check_restored_member(shop, backups, node)
     assert shop.everywhere("kept_elsewhere") == [{1}] * len(NODES)
     undone = backups.verb(*words, "--undo", "--yes")
     assert "cannot rejoin the database with it" in undone.err
@@ -313,7 +314,7 @@ def test_a_killed_restore_of_a_node_is_finished_or_undone(
     shop: MysqlShop, backups: Backups, stage: str, after: float, way: str
 ) -> None:
     """The restore is repeated or undone. Writes continue, and every node has all rows."""
-    node_ends_well(shop, backups, stage, after, way, spare(backups))
+    check_killed_node_restore(shop, backups, stage, after, way, spare(backups))
 
 
 def test_a_restored_node_has_the_current_password(shop: MysqlShop, backups: Backups) -> None:
@@ -325,7 +326,7 @@ def test_a_restored_node_has_the_current_password(shop: MysqlShop, backups: Back
         shop.say("CREATE TABLE rotated (id INT PRIMARY KEY)")
         shop.say("INSERT INTO rotated VALUES (1)")
         backups.verb("restore", "main", "--node", node, "--yes")
-    is_a_member_of_its_own(shop, backups, node)
+    check_restored_member(shop, backups, node)
     assert shop.everywhere("rotated") == [{1}] * len(NODES)
     backups.verb("restore", "main", "--node", node, "--confirm", "--yes")
     backups.stack.settle(PATIENCE)
@@ -382,11 +383,11 @@ def test_the_running_database_is_restored(shop: MysqlShop, backups: Backups) -> 
     since = found[0] - there
     assert there <= found[0]
     assert since <= {each.number for each in ledger.records()}
-    assert had <= executed(shop), "a number of before might be given again"
+    assert had <= executed(shop), "an earlier GTID could be assigned again"
     assert top(executed(shop)) > top(had) + MILLION
     wait_for("a full copy of the new history", lambda: set(backups.ids("full")) - set(before), PATIENCE, every=1)
     with backups.quiet():
-        assert min(before) in backups.ids("full"), "the copy went with which the moments of before begin"
+        assert min(before) in backups.ids("full"), "the first backup of the old history was deleted"
         backups.verb("restore", "main", "--to", "scratch", "--at", position, "--dry-run")
     backups.run("--full")
     backups.verb("backup", "verify", "main")
@@ -400,7 +401,7 @@ def test_a_restore_is_undone_and_confirmed(shop: MysqlShop, backups: Backups) ->
     print(f"taken back after {done['seconds']} s: {done['stages']}")
     found = shop.everywhere("kept")
     assert found == [found[0]] * len(NODES)
-    assert top(executed(shop)) > top(had), "numbers that were given since might be given again"
+    assert top(executed(shop)) > top(had), "GTIDs since the restore could be assigned again"
     backups.verb("restore", "main", "--confirm", "--yes")
     for node in NODES:
         assert "restore" not in backups.stack.on(node, LEFT)
@@ -417,13 +418,13 @@ def test_a_restore_is_undone_and_confirmed(shop: MysqlShop, backups: Backups) ->
 def test_a_killed_restore_is_finished_or_undone(
     shop: MysqlShop, backups: Backups, stage: str, after: float, way: str
 ) -> None:
-    """The restore is repeated or undone. The rows are those of the moment, or the previous ones."""
-    ends_well(shop, backups, stage, after, way)
+    """The restore is repeated or undone. The nodes then have the restored rows, or the previous ones."""
+    check_killed_restore(shop, backups, stage, after, way)
 
 
 def executed(shop: MysqlShop) -> GtidSet:
     """Return the executed GTIDs of the node that accepts writes."""
-    output = shop.stack.on(shop.door, f"{shop.client} -e 'SELECT @@GLOBAL.gtid_executed'")
+    output = shop.stack.on(shop.app_node, f"{shop.client} -e 'SELECT @@GLOBAL.gtid_executed'")
     return GtidSet.parse(output.replace("\\n", "").replace("\n", ""))
 
 
@@ -443,4 +444,4 @@ def test_missing_logs_are_named(shop: MysqlShop, backups: Backups) -> None:
 
 
 def test_a_lost_node_leaves_no_gap(shop: MysqlShop, backups: Backups) -> None:
-    a_giver_is_lost(shop, backups)
+    check_loss_of_the_source(shop, backups)

@@ -1,4 +1,4 @@
-"""Restores of a MySQL primary and its replica to an earlier moment, and undone. No GTID is used twice.
+"""Restores of a MySQL primary and its replica to an earlier time, and their undo. No GTID is used twice.
 
 `make drill` runs it.
 """
@@ -12,10 +12,10 @@ import pytest
 from cluster_node.drill.verdict import OK
 
 from .conftest import Stack, running
-from .support.backup_killed import ends_well
+from .support.backup_killed import check_killed_restore
 from .support.backup_lab import OWN, Backups
-from .support.backup_lost import made_again
-from .support.backup_replica import WORDS, bad_data_is_put_back, who_could_not_follow_is_left_alone
+from .support.backup_lost import check_rebuild
+from .support.backup_replica import WORDS, check_refusal_without_binlogs, check_replica_restore
 from .support.backup_shop import MysqlShop
 from .support.command import wait_for
 from .support.data_tier import only_in_drills
@@ -78,7 +78,7 @@ def test_a_primary_is_restored_and_the_restore_undone(shop: MysqlShop, backups: 
     done = backups.verb("restore", "main", "--to", "cluster", "--yes", "-o", "json").json
     print(f"back in service after {done['seconds']} s: {done['stages']}, {done.get('aside')}")
     assert shop.everywhere("kept") == [there] * len(NODES)
-    assert had <= executed(shop), "a number of before might be given again"
+    assert had <= executed(shop), "an earlier GTID could be assigned again"
     assert top(executed(shop)) > top(had) + MILLION
     shop.say("INSERT INTO kept (id, writer, sequence, payload) VALUES (2, 0, 1, '')")
     backups.run("--full")
@@ -88,7 +88,7 @@ def test_a_primary_is_restored_and_the_restore_undone(shop: MysqlShop, backups: 
     undone = backups.verb("restore", "main", "--undo", "--yes", "-o", "json").json
     print(f"taken back after {undone['seconds']} s: {undone['stages']}")
     assert shop.everywhere("kept") == [set(), set()]
-    assert top(executed(shop)) > top(given), "numbers that were given since might be given again"
+    assert top(executed(shop)) > top(given), "GTIDs since the restore could be assigned again"
     backups.verb("restore", "main", "--confirm", "--yes")
     shop.say("INSERT INTO kept (id, writer, sequence, payload) VALUES (3, 0, 1, '')")
     wait_for("the row on the replica", lambda: shop.everywhere("kept") == [{3}, {3}], PATIENCE)
@@ -104,13 +104,13 @@ def test_a_killed_restore_is_finished_or_undone(
     shop: MysqlShop, backups: Backups, stage: str, after: float, way: str
 ) -> None:
     """The restore is repeated, or undone by a command that is killed as well."""
-    ends_well(shop, backups, stage, after, way, undo_killed=3.0)
+    check_killed_restore(shop, backups, stage, after, way, undo_killed=3.0)
 
 
 def test_a_replica_with_damaged_data_is_restored(shop: MysqlShop, backups: Backups) -> None:
     """No write is lost. Restores of the primary, and of a replica without the next logs, are refused."""
     wait_for("a copy", lambda: backups.ids("full"), PATIENCE, every=1)
-    bad_data_is_put_back(shop, backups)
+    check_replica_restore(shop, backups)
     backups.stack.on("db2", OWN)
     backups.verb(*WORDS, "--undo", "--yes")  # either damaged or restored data: the server may replicate or not
     backups.verb("rejoin", "db2", "--clone", "--yes")
@@ -157,10 +157,10 @@ def test_a_former_primary_fetches_its_own_transactions(shop: MysqlShop, backups:
 
 
 def test_a_replica_that_could_not_follow_is_not_restored(shop: MysqlShop, backups: Backups) -> None:
-    who_could_not_follow_is_left_alone(shop, backups)
+    check_refusal_without_binlogs(shop, backups)
 
 
 def test_a_lost_cluster_is_recovered(
     shop: MysqlShop, backups: Backups, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    made_again(shop, backups, tmp_path, monkeypatch)
+    check_rebuild(shop, backups, tmp_path, monkeypatch)

@@ -12,8 +12,8 @@ import pytest
 
 from .conftest import Stack, running
 from .support.backup_lab import DIGESTS, SITE, Backups
-from .support.backup_lost import made_again
-from .support.backup_replica import WORDS, bad_data_is_put_back, who_could_not_follow_is_left_alone
+from .support.backup_lost import check_rebuild
+from .support.backup_replica import WORDS, check_refusal_without_binlogs, check_replica_restore
 from .support.backup_shop import Shop
 from .support.command import cluster, wait_for
 from .support.data_tier import only_in_drills
@@ -103,7 +103,7 @@ def test_a_primary_is_restored_and_the_restore_undone(shop: Shop, backups: Backu
 def test_a_replica_with_damaged_data_is_restored(shop: Shop, backups: Backups) -> None:
     """The data directory is a mount point. No write is lost. Restores of the primary are refused."""
     wait_for("a copy", lambda: backups.ids("full"), PATIENCE, every=1)
-    bad_data_is_put_back(shop, backups)
+    check_replica_restore(shop, backups)
     backups.verb(*WORDS, "--confirm", "--yes")
     backups.stack.settle(PATIENCE)
     backups.run("--full")
@@ -111,7 +111,7 @@ def test_a_replica_with_damaged_data_is_restored(shop: Shop, backups: Backups) -
 
 
 def test_a_replica_that_could_not_follow_is_not_restored(shop: Shop, backups: Backups) -> None:
-    who_could_not_follow_is_left_alone(shop, backups)
+    check_refusal_without_binlogs(shop, backups)
 
 
 def test_a_lost_cluster_is_recovered(
@@ -120,7 +120,7 @@ def test_a_lost_cluster_is_recovered(
     """All backed up rows and files return, with the same keys."""
     site = {node: backups.stack.on(node, SITE).strip() for node in shop.nodes}
     backups.verb("backup", "run", "site")
-    made_again(shop, backups, tmp_path, monkeypatch)
+    check_rebuild(shop, backups, tmp_path, monkeypatch)
     assert {node: backups.stack.on(node, DIGESTS).strip() for node in site} == site
     waiting = "ls -A /var/lib/cluster-backup/waiting; stat -c %U /srv/cluster-backup/* | sort -u"
-    assert backups.stack.on("bak1", waiting).split() == ["mysql"], "something waits, or is root's"
+    assert backups.stack.on("bak1", waiting).split() == ["mysql"], "files are left in `waiting`, or root owns some"

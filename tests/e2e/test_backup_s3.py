@@ -21,8 +21,8 @@ from cluster_cli.security.secrets.store import Secrets
 
 from .conftest import Stack, place, running
 from .support.backup_lab import DIGESTS, SITE, Backups
-from .support.backup_lost import made_again
-from .support.backup_points import all_are_exact
+from .support.backup_lost import check_rebuild
+from .support.backup_points import check_random_restores
 from .support.backup_shop import Shop
 from .support.command import CLUSTER, cluster, wait_for
 from .support.data_tier import only_in_drills
@@ -115,7 +115,7 @@ def store(tmp_path_factory: pytest.TempPathFactory) -> Iterator[ObjectStore]:
 def lab(store: ObjectStore, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Stack]:
     folder = place(tmp_path_factory.mktemp("s3"))
     if not (folder / "secrets.yml").exists():
-        put_in_by_hand(folder, store)
+        add_access_key(folder, store)
     with running(folder, TOPOLOGY) as stack:
         yield stack
 
@@ -130,7 +130,7 @@ def shop(lab: Stack, tmp_path_factory: pytest.TempPathFactory) -> Shop:
     return Shop(lab, tmp_path_factory.mktemp("shop"), ("db1", "db2"))
 
 
-def put_in_by_hand(folder: Path, store: ObjectStore) -> None:
+def add_access_key(folder: Path, store: ObjectStore) -> None:
     """Store the access key in the secrets of a new cluster, as the errors of `up` and `validate` describe."""
     folder.mkdir(parents=True, exist_ok=True)
     (folder / "topology.yml").write_text(TOPOLOGY)
@@ -159,10 +159,10 @@ def edited(folder: Path, name: str, value: str) -> None:
         subprocess.run([CLUSTER.parent / program, *words], env=environment, check=True)
 
 
-def test_copies_come_into_the_bucket(shop: Shop, site: Site) -> None:
+def test_backups_are_stored_in_the_bucket(shop: Shop, site: Site) -> None:
     """Moments between backups are restored exactly, and the node has no repository."""
     backups = site.backups
-    all_are_exact(shop, backups, POINTS)
+    check_random_restores(shop, backups, POINTS)
     backups.fetched_beyond(time.time())
     kinds = [each["kind"] for each in backups.all()]
     assert {"full", "incremental", "binlogs"} <= set(kinds), kinds
@@ -209,7 +209,7 @@ def test_a_store_that_fails_during_a_backup(shop: Shop, site: Site) -> None:
 def goes_on(backups: Backups, before: list[str]) -> None:
     """Check that no failed backup is listed, the next run succeeds, and all later changes are fetched."""
     here = backups.ids("full", "incremental")
-    assert set(here) <= set(before), "what did not come whole is listed"
+    assert set(here) <= set(before), "an incomplete backup is listed"
     assert backups.run("--full")["id"] in backups.ids("full")
     backups.fetched_beyond(time.time())
     backups.stack.settle(PATIENCE)
@@ -245,6 +245,6 @@ def test_a_lost_cluster_is_recovered(
     stack = site.backups.stack
     files = {node: stack.on(node, SITE).strip() for node in shop.nodes}
     site.backups.verb("backup", "run", "site")
-    made_again(shop, site.backups, tmp_path, monkeypatch)
+    check_rebuild(shop, site.backups, tmp_path, monkeypatch)
     assert {node: stack.on(node, DIGESTS).strip() for node in files} == files
     assert stack.on("bak1", "ls -A /var/lib/cluster-backup/waiting; ls -A /srv") == ""

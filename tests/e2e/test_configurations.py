@@ -32,7 +32,7 @@ THIS_MACHINE = str(INSIDE[1])
 APPLICATIONS = {"first": "3000 3001 3002", "second": "3010 3011 3012"}  # ports for HTTP, TCP and HTTP/2
 PATIENCE = 30.0  # seconds until health checks have found all servers
 SILENCE = 35.0  # seconds; longer than the default client_timeout
-PROXY_V2 = b"\r\n\r\n\0\r\nQUIT\n"  # how its header begins
+PROXY_V2 = b"\r\n\r\n\0\r\nQUIT\n"  # start of a PROXY protocol v2 header
 
 
 @pytest.fixture(scope="module")
@@ -90,8 +90,8 @@ def kubernetes(_: Stack) -> object:
 
 def gateways(stack: Stack) -> object:
     addresses = OUTSIDE[100], OUTSIDE[101], INSIDE[100]
-    told = stack.on("lb1", "journalctl --boot --output=cat | grep -c '^INSTANCE gateway-vip. MASTER' || true")
-    return [protocols.request((str(each), 80))[0] for each in addresses], int(told) >= len(addresses)
+    notified = stack.on("lb1", "journalctl --boot --output=cat | grep -c '^INSTANCE gateway-vip. MASTER' || true")
+    return [protocols.request((str(each), 80))[0] for each in addresses], int(notified) >= len(addresses)
 
 
 def social_network(_: Stack) -> object:

@@ -54,11 +54,11 @@ from .support.database_faults import (
 from .support.interrupted import POINTS, WAYS, failover_killed, switchover_killed
 
 VIP = "10.89.75.100"
-KILLS, KILLS_AT_A_WORD = (10, 3) if DRILL else (1, 1)  # the second number is for modes that need an operator
+KILLS, KILLS_WITH_MANUAL_FAILOVER = (10, 3) if DRILL else (1, 1)  # number of kills in each mode
 SWITCHOVER_SECONDS = 2.0
 BUSY = 1 if DRILL else 3  # `make test` runs other labs at the same time
 BENCH_SECONDS = 32
-COPY_RATIO = 3.0  # for a gigabyte: ratio of the time for a new node to that of a plain copy, on a busy machine
+COPY_RATIO = 3.0  # a new node may take this many times as long as a plain copy of its gigabyte
 ACCOUNTS = "accounts: {shop: {schemas: [shop], rights: owner}}"
 SMALL = 'settings: {innodb_buffer_pool_size: 64M, performance_schema: "OFF"}'
 TOPOLOGY = f"""
@@ -140,7 +140,7 @@ def database(request: pytest.FixtureRequest, lab: Stack, tmp_path_factory: pytes
     return Database(lab, VIP, tmp_path_factory.mktemp(request.param.name), request.param)
 
 
-def one_mode_will_do(database: Database) -> None:
+def skip_other_modes_in_ci(database: Database) -> None:
     """Limit a slow test to one mode, except in drills, because CI has no time for more."""
     if database.mode is not GALERA and not DRILL:
         pytest.skip("make drill runs it for the other modes")
@@ -155,11 +155,11 @@ def test_a_second_up_changes_nothing(lab: Stack) -> None:
 
 def test_killing_the_writers_node_loses_nothing(database: Database) -> None:
     gaps: list[float] = []
-    kills = KILLS if database.mode.elects else KILLS_AT_A_WORD
+    kills = KILLS if database.mode.elects else KILLS_WITH_MANUAL_FAILOVER
     for number in range(kills):
         back: list[float] = []
         found = database.under(f"writer's node killed, {number + 1} of {kills}", node_killed(database, back))
-        print(f"it was back {back[0]:.1f} s after it was powered on")
+        print(f"the node was back {back[0]:.1f} s after it was powered on")
         assert found.good, found.summary
         assert not database.mode.elects or back[0] <= BACK_SECONDS * BUSY
         gaps.append(found.gap)
@@ -181,7 +181,7 @@ def test_a_switchover_is_a_short_pause(database: Database) -> None:
 
 
 def test_a_fence_stops_writes_until_it_is_removed(database: Database) -> None:
-    one_mode_will_do(database)
+    skip_other_modes_in_ci(database)
     database.settle()
     database.verb("db", "fence", "--yes")
     try:
@@ -199,7 +199,7 @@ def test_a_fence_stops_writes_until_it_is_removed(database: Database) -> None:
 
 def verified_while_fenced(database: Database) -> None:
     """Check that the verification passes with a note of the fence, and fails if a node accepts writes."""
-    role = database.mode.name.split()[0]  # one for both engines
+    role = database.mode.name.split()[0]  # both engines use one role
     roles = [word for each in ("doorbell", "haproxy", role) for word in ("--role", each)]
     done = cluster("verify", database.stack.folder, *roles)
     assert done.code == 0, done
@@ -216,10 +216,10 @@ def verified_while_fenced(database: Database) -> None:
 @pytest.mark.parametrize("order", ORDERS)
 @pytest.mark.parametrize("missing", [False, True], ids=["", "one never returns"])
 def test_all_nodes_lost_at_once(database: Database, missing: bool, order: str) -> None:
-    """They recover automatically or by a command. A lost node is given up, and returns later."""
+    """The nodes recover automatically or by a command. A missing node is given up, and returns later."""
     if (missing or order != AT_ONCE) and not DRILL:
         pytest.skip("make drill runs it")
-    one_mode_will_do(database)
+    skip_other_modes_in_ci(database)
     if missing and order in WRITERS_TURN:
         pytest.skip("it is the writer that never returns")
 
@@ -268,7 +268,7 @@ def galera(lab: Stack, tmp_path_factory: pytest.TempPathFactory) -> Database:
 
 
 @only_in_drills
-def test_all_servers_ended_are_brought_back_by_up(galera: Database) -> None:
+def test_up_restarts_a_group_whose_servers_all_stopped(galera: Database) -> None:
     """Only a comparison of all positions shows which node has the latest data."""
 
     def fault(_: Ledger) -> None:
@@ -283,7 +283,7 @@ def test_all_servers_ended_are_brought_back_by_up(galera: Database) -> None:
 def test_no_group_starts_while_a_node_is_missing(galera: Database) -> None:
     galera.settle()
     end_all(galera)
-    galera.stack.on("db2", "systemctl stop ssh")  # it exists, but does not answer
+    galera.stack.on("db2", "systemctl stop ssh")  # the node runs, but is unreachable
     try:
         done = cluster("up", galera.stack.folder, "--only", "database", timeout=600)
         assert done.code != 0
@@ -327,7 +327,7 @@ def test_a_fault_loses_nothing(database: Database, name: str, lagging: bool) -> 
 @under_lag
 def test_killing_the_node_under_lag_loses_nothing(database: Database, lagging: bool) -> None:
     if not lagging:
-        pytest.skip("it has a test of its own")
+        pytest.skip("the case without lag has its own test")
     assert database.under("writer's node killed", node_killed(database, []), lagging=True).good
 
 
@@ -369,7 +369,7 @@ def test_a_node_whose_data_is_a_mount_point_gets_a_copy(database: Database) -> N
 
 
 @only_in_drills
-def test_an_emptied_node_is_given_a_gigabyte(database: Database) -> None:
+def test_an_emptied_node_copies_a_gigabyte_in_time(database: Database) -> None:
     database.settle()
     grow(database, 1024)
     database.settle()
@@ -388,7 +388,7 @@ def test_an_emptied_node_is_given_a_gigabyte(database: Database) -> None:
 
 
 def converged(database: Database, joins: str = "") -> float:
-    """Return the seconds of `up` for the databases, and until the new node accepts reads."""
+    """Run `up` for the databases, wait until the node `joins` accepts reads, and return the seconds taken."""
     began = time.monotonic()
     done = cluster("up", database.stack.folder, "--only", "database", "--no-verify", timeout=1200)
     assert done.code == 0, done
@@ -438,7 +438,7 @@ def test_sysbench_runs_before_during_and_after(database: Database) -> None:
     )  # fmt: skip
     sysbench.install(target)
     with sysbench.running(target, BENCH_SECONDS) as bench:
-        time.sleep(BENCH_SECONDS / 4)  # the state before
+        time.sleep(BENCH_SECONDS / 4)  # measure the rate before the fault
         writer = database.writer()
         database.stack.lab.kill(writer)
         try:

@@ -22,7 +22,7 @@ from .test_databases import (  # noqa: F401  they run here with the fixtures bel
     test_a_switchover_is_a_short_pause,
     test_a_switchover_killed_half_way_loses_nothing,
     test_all_nodes_lost_at_once,
-    test_an_emptied_node_is_given_a_gigabyte,
+    test_an_emptied_node_copies_a_gigabyte_in_time,
     test_certificates_and_passwords_change_under_writers,
     test_killing_the_node_under_lag_loses_nothing,
     test_killing_the_writers_node_loses_nothing,

@@ -95,7 +95,7 @@ def shop(request: pytest.FixtureRequest, tmp_path_factory: pytest.TempPathFactor
         yield Shop(stack, engine)
 
 
-def test_it_is_late_and_all_is_well(shop: Shop) -> None:
+def test_a_delayed_replica_lags_and_is_healthy(shop: Shop) -> None:
     shop.write("first")
     assert shop.up() == 0
     shop.well()
@@ -103,13 +103,13 @@ def test_it_is_late_and_all_is_well(shop: Shop) -> None:
     assert shop.look(LATE)["acknowledges"]
 
 
-def test_it_is_as_late_after_a_restart(shop: Shop) -> None:
+def test_the_delay_survives_a_restart(shop: Shop) -> None:
     shop.stack.on(LATE, f"systemctl restart {shop.engine}", 120)
     shop.is_late("first")
     shop.well()
 
 
-def test_it_follows_the_next_primary_as_late(shop: Shop) -> None:
+def test_the_delay_survives_a_switchover(shop: Shop) -> None:
     refused = cluster("switchover", "main", "--to", LATE, "-C", shop.stack.folder)
     assert refused.code == 1, refused
     assert "db3 is delayed" in refused.err
@@ -152,7 +152,7 @@ def test_another_delay_restarts_nothing(shop: Shop) -> None:
     assert since == {node: shop.runs_since(node) for node in NODES}
 
 
-def test_the_last_one_is_promoted_with_all_it_received(shop: Shop) -> None:
+def test_a_delayed_replica_is_promoted_last_with_all_it_received(shop: Shop) -> None:
     shop.write("fourth")
     for node in ("db1", "db2"):
         shop.stack.lab.kill(node)

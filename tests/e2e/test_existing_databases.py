@@ -1,6 +1,6 @@
 """Machines whose database server was in use before the cluster: all rows are kept.
 
-One short test is part of every run. All other combinations are drills.
+`make test` runs one short test. `make drill` runs all other combinations.
 """
 
 from collections.abc import Iterator, Mapping
@@ -23,9 +23,15 @@ REFUSED = 1
 
 @dataclass(frozen=True)
 class Server:
-    """A server as Debian installs it. name: of its unit and client; fill: creates rows; count: counts them.
+    """A database server as Debian installs it.
 
-    stopped: the release of the machines on which it does not run, so that the tests cover both releases.
+    Attributes:
+        name: The name of its systemd unit and of its client.
+        fill: SQL that creates the rows.
+        count: SQL that counts them.
+        rows: The expected output of `count`.
+        release: The Debian release for tests in which the server runs.
+        stopped: The release for tests in which it is stopped. It differs, so that the tests cover both releases.
     """
 
     name: str
@@ -75,7 +81,7 @@ class Site:
         return MODES[self.mode][0]
 
     def write(self, nodes: tuple[str, ...], database: Mapping[str, Any], **sections: Any) -> None:
-        """Write the topology. sections: further sections."""
+        """Write the topology. `database` overrides settings of the database, and `sections` are added."""
         known = {
             "mode": self.mode,
             "engine": self.server.name,
@@ -91,7 +97,7 @@ class Site:
         (self.folder / "topology.yml").write_text(yaml.safe_dump(topology))
 
     def use(self, schemas: Mapping[str, str], *, running: bool = True) -> None:
-        """Install a server with rows on machines. schemas: names by machine."""
+        """Install a server with rows on some machines. `schemas` maps each machine to the name of its schema."""
         name, stop = self.server.name, "" if running else f"; systemctl stop {self.server.name}"
         install = f"apt-get update -qq && DEBIAN_FRONTEND=noninteractive apt-get install -y -qq {name}-server"
         with ThreadPoolExecutor() as pool:
@@ -107,7 +113,7 @@ class Site:
         return str(done.stdout).strip()
 
     def rows(self, schema: str) -> set[str]:
-        """Return the different row counts of a schema on all nodes."""
+        """Return the set of the nodes' row counts for a schema. It has one element if all nodes agree."""
         command = f'{self.server.name} -BNe "{self.server.count.format(schema)}" | xargs'
         return {self.run(node, command) for node in self.machines.addresses}
 
@@ -150,7 +156,7 @@ def refuse_two(site: Site, one: str, other: str) -> None:
 
 @pytest.mark.parametrize("mode", ["replication"])
 def test_two_machines_in_use_are_refused(site: Site, mode: str) -> None:
-    """The only short test. The recovery after the refusal takes minutes, and is a drill."""
+    """The only test here that `make test` runs. The recovery after the refusal takes minutes."""
     del mode
     refuse_two(site, "db2", "db1")
 
@@ -171,7 +177,7 @@ def test_a_database_begins_once_one_machine_has_data(site: Site, mode: str) -> N
 @pytest.mark.parametrize("running", [True, False], ids=["running", "stopped"])
 @pytest.mark.parametrize(("mode", "node"), [(mode, node) for mode, (_, nodes) in MODES.items() for node in nodes])
 def test_a_database_begins_from_the_machine_in_use(site: Site, mode: str, node: str, running: bool) -> None:  # noqa: FBT001
-    """Any position in `nodes` is possible: all nodes have the rows after the first `up`, as `plan` announced."""
+    """Whichever node has the rows, all nodes have them after the first `up`, as `plan` announced."""
     del mode
     site.use({node: "shop"}, running=running)
     plan = cluster("plan", site.folder, *STAGES)
@@ -184,7 +190,7 @@ def test_a_database_begins_from_the_machine_in_use(site: Site, mode: str, node: 
 
 @only_in_drills
 @pytest.mark.parametrize("mode", ["galera"])
-def test_a_server_in_use_is_not_stopped_for_another_part(site: Site, mode: str) -> None:
+def test_a_server_in_use_is_not_stopped_for_another_role(site: Site, mode: str) -> None:
     """A spare, a standby and a backup node need no running server, so `up` asks before it stops one."""
     del mode
     site.use({"db3": "shop"})

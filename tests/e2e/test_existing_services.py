@@ -64,8 +64,8 @@ def serves(found: Machines, machine: str, port: int) -> str:
     return str(found.run(machine, f"curl -s --max-time 5 localhost:{port}").stdout)
 
 
-def test_services_in_use_are_asked_about_and_come_back(used: Machines, tmp_path: Path) -> None:
-    """`up` needs consent to replace them, and `down` lists every remaining difference."""
+def test_services_in_use_need_consent_and_are_restored(used: Machines, tmp_path: Path) -> None:
+    """`up` needs consent to replace the services, and `down` lists every remaining difference."""
     (tmp_path / "topology.yml").write_text(yaml.safe_dump(used.topology()) + TOPOLOGY)
     before = {name: snapshot.take(used.engine, f"{used.name}-{name}") for name in used.addresses}
 

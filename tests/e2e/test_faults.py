@@ -51,13 +51,13 @@ def holders(stack: Stack) -> list[str]:
     return list(stack.status()["virtual_ips"][VIP]["holders"])
 
 
-def test_killed_web_server_costs_no_answer(stack: Stack) -> None:
+def test_a_killed_web_server_fails_no_request(stack: Stack) -> None:
     load = kill_server(stack, VIP, "web2")
     assert load.good["web1"] > 50
     assert not load.bad
 
 
-def test_reloads_cost_no_answer(stack: Stack) -> None:
+def test_reloads_fail_no_request(stack: Stack) -> None:
     load = reload(stack, VIP, "haproxy")
     assert load.good.total() > 200
     assert not load.bad

@@ -44,7 +44,7 @@ def converged(lab: Stack) -> Done:
 
 def table(lab: Stack, node: str) -> str:
     """Return the active rules."""
-    return re.sub(r"\{ ([0-9./-]+) \}", r"\1", lab.on(node, f"{SHOW} || true"))  # nft has two forms
+    return re.sub(r"\{ ([0-9./-]+) \}", r"\1", lab.on(node, f"{SHOW} || true"))  # nft may omit the braces
 
 
 def holders(lab: Stack) -> list[str]:
@@ -61,7 +61,7 @@ def test_a_scan_from_a_node_finds_what_is_declared_for_it(lab: Stack, source: st
     for protocol, ports in (("tcp", EVERY_TCP_PORT), ("udp", SOME_UDP_PORTS)):
         wanted = declared(lab.workspace.topology, scanner, target, address, protocol)
         found = calls(lab, scanner, address, protocol, ports)
-        found |= calls(lab, scanner, address, protocol, tuple(wanted - found))  # repeat delayed ones
+        found |= calls(lab, scanner, address, protocol, tuple(wanted - found))  # retry ports that answered late
         assert found == wanted, f"{protocol} from {source} to {target}"
 
 
@@ -73,7 +73,7 @@ def test_only_frontends_are_open_to_strangers(lab: Stack) -> None:
 
 
 def test_undeclared_and_missing_sockets_are_reported(lab: Stack) -> None:
-    """The comparison of open ports with the topology, which every `up` makes, finds both."""
+    """The verification, which compares open ports with the topology, finds an extra and a missing port."""
     serve = "python3 -m http.server --bind 127.0.0.1 --directory /mnt"
     lab.on("web1", f"systemd-run --quiet --unit=intruder {serve} 4444")
     lab.on("web1", "sed -i 's/listen 80;/listen 4445;/' /etc/nginx/nginx.conf && systemctl reload nginx")
@@ -125,7 +125,7 @@ def test_vrrp_works_after_a_cold_start(lab: Stack) -> None:
 
 
 @only_in_drills
-def test_without_its_rule_a_cold_start_has_two_holders(lab: Stack) -> None:
+def test_without_the_vrrp_rule_a_cold_start_has_two_holders(lab: Stack) -> None:
     """This proves that the previous test can fail."""
     for node in ("lb1", "lb2"):
         rule = '/l4proto 112 counter name "vrrp"/d'
@@ -158,7 +158,7 @@ def test_changes_by_hand_are_found_and_undone(lab: Stack) -> None:
     assert converged(lab).json["changed"] == 3
 
 
-def test_it_is_there_before_the_network_at_boot(lab: Stack) -> None:
+def test_the_firewall_starts_before_the_network(lab: Stack) -> None:
     was = table(lab, "web1")
     lab.lab.kill("web1")
     lab.lab.start("web1")
@@ -295,7 +295,7 @@ def test_an_excluded_control_machine_is_refused_before_a_change(lab: Stack, tmp_
     assert {node: table(lab, node) for node in NODES} == was
 
 
-def test_switched_off_it_is_gone(lab: Stack) -> None:
+def test_a_disabled_firewall_is_removed(lab: Stack) -> None:
     path = lab.folder / "topology.yml"
     good = path.read_text()
     path.write_text(good.replace("firewall:\n", "firewall:\n  enabled: false\n"))

@@ -34,7 +34,7 @@ def test_up_succeeds_and_a_second_one_changes_nothing(full: Path) -> None:
     assert again.json["changed"] == 0, again
 
 
-def test_its_backup_is_proven(full: Path) -> None:
+def test_its_backup_passes_the_restore_test(full: Path) -> None:
     """The backup is restored in a scratch server, and has every row."""
     for words in (("backup", "run", "main", "--full"), ("backup", "verify", "main")):
         done = cluster(*words, "-C", full, timeout=900)

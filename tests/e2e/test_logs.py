@@ -12,8 +12,8 @@ from .support.command import cluster, start, wait_for
 from .support.data_tier import DRILL, only_in_drills
 
 AWAY = 60 if DRILL else 20  # seconds for which a receiver is stopped
-A_SECOND = 200  # number of lines
-ARRIVE = 90  # seconds
+LINES_PER_SECOND = 200
+ARRIVE = 90  # time limit in seconds for all lines to arrive
 # Logs numbered lines. Arguments: MARK COUNT RATE. It runs as a unit, so that the lines have the name of a service.
 # The lines have different lengths, so that a partly overwritten line is visible.
 STREAM = """
@@ -26,8 +26,8 @@ for number in range(1, many + 1):
 """
 
 
-def stream(lab: Stack, mark: str, many: int, rate: float = A_SECOND) -> None:
-    """Log numbered lines on web1 until the end of a unit."""
+def stream(lab: Stack, mark: str, many: int, rate: float = LINES_PER_SECOND) -> None:
+    """Start a unit on web1 that logs `many` numbered lines, `rate` per second."""
     words = f"systemd-run --quiet --collect --unit numbers python3 -c '{STREAM}' {mark} {many} {rate}"
     lab.on("web1", words)
 
@@ -45,7 +45,7 @@ def kept(lab: Stack, receiver: str, mark: str) -> set[int]:
 
 
 def all_arrive(lab: Stack, receiver: str, mark: str, many: int, but: int = 0) -> set[int]:
-    """Wait until a receiver has all lines except a number of them, and return the missing ones."""
+    """Wait until a receiver has all lines except at most `but`, and return the numbers of the missing ones."""
     wanted = set(range(1, many + 1))
 
     def missing() -> set[int]:
@@ -63,12 +63,14 @@ def all_arrive(lab: Stack, receiver: str, mark: str, many: int, but: int = 0) ->
 
 def test_no_line_is_lost_while_receivers_and_senders_fail(lab: Stack) -> None:
     """The sender is killed. Then one receiver is stopped for a while, and the other one is killed."""
-    mark, many = f"mark{time.time_ns()}", A_SECOND * (AWAY + 20)
+    mark, many = f"mark{time.time_ns()}", LINES_PER_SECOND * (AWAY + 20)
     stream(lab, mark, many)
     wait_for("the first lines", lambda: kept(lab, "lb1", mark), 20)
     lab.on("web1", "systemctl kill --signal=KILL cluster-log-sender")
     before = max(kept(lab, "lb1", mark))
-    wait_for("lines of the next sender", lambda: max(kept(lab, "lb1", mark)) > before + A_SECOND, 30, every=0.5)
+    wait_for(
+        "lines of the next sender", lambda: max(kept(lab, "lb1", mark)) > before + LINES_PER_SECOND, 30, every=0.5
+    )
     lab.on("lb1", "systemctl stop cluster-log-receiver")
     stopped = time.monotonic()
     lab.on("lb2", "pkill -KILL -x -u cluster-log-receiver rsyslogd")
@@ -80,7 +82,7 @@ def test_no_line_is_lost_while_receivers_and_senders_fail(lab: Stack) -> None:
 
     wait_for("the other receiver", the_other_one_gives_them, 15, every=0.5)
     wait_for("the receiver to have been away", lambda: time.monotonic() - stopped > AWAY, AWAY + 5, every=0.5)
-    assert max(kept(lab, "lb1", mark)) < many, "it was away for nothing"
+    assert max(kept(lab, "lb1", mark)) < many, "the receiver missed no lines while it was stopped"
     lab.on("lb1", "systemctl start cluster-log-receiver")
     wait_for("the last line", lambda: not streaming(lab), 60, every=0.5)
     for receiver in ("lb1", "lb2"):
@@ -106,7 +108,7 @@ done"""
 )
 def test_many_kills(lab: Stack, node: str, kill: str, a_kill: int) -> None:
     """Kills a sender or receiver repeatedly. At most the lines in transit may be lost."""
-    mark, many = f"mark{time.time_ns()}", A_SECOND * 3 * KILLS
+    mark, many = f"mark{time.time_ns()}", LINES_PER_SECOND * 3 * KILLS
     stream(lab, mark, many)
     lab.on(node, f"bash -c '{KILLED.format(KILLS, kill)}'", 4 * KILLS)
     wait_for("the last line", lambda: not streaming(lab), 60, every=0.5)
@@ -118,7 +120,7 @@ def test_many_kills(lab: Stack, node: str, kill: str, a_kill: int) -> None:
 @only_in_drills
 def test_many_kills_of_a_sender_with_an_unstable_receiver(lab: Stack) -> None:
     """Queues, and sent lines without an acknowledgement, survive a kill."""
-    mark, many = f"mark{time.time_ns()}", A_SECOND * 3 * KILLS
+    mark, many = f"mark{time.time_ns()}", LINES_PER_SECOND * 3 * KILLS
     stream(lab, mark, many)
     lab.on("lb1", f"systemd-run --quiet --collect --unit comes-and-goes bash -c '{COMES_AND_GOES}'")
     lab.on(
@@ -152,7 +154,7 @@ def test_a_full_disk_of_a_receiver_loses_nothing(lab: Stack) -> None:
     lab.settle()
 
 
-def test_logs_are_merged_and_chosen(lab: Stack) -> None:
+def test_logs_are_merged_and_filtered(lab: Stack) -> None:
     mark = f"mark{time.time_ns()}"
     for node in ("web1", "lb1", "lb2"):
         lab.on(node, f"logger -p daemon.warning -t shop '{mark} of {node}'")

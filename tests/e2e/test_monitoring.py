@@ -242,7 +242,7 @@ for name, value in planted.items():
         print(f"node_filesystem_{name}_bytes{labels} {value(day) * 1e9:.0f} {at}")
 print("# EOF")
 """
-# Metrics of this machine, which are the same on all nodes.
+# Alerts that depend on the load of this machine, which all nodes share. The tests ignore them.
 SHARED = {"DiskFilling", "DiskFull", "FrontendSlow", "InodesFilling", "MemoryShort"}
 
 
@@ -267,9 +267,9 @@ def test_faults_fire_and_resolve(lab: Stack, receiver: Receiver, browser: Browse
         ("BackendEmpty", "shop"),
         ("FrontendFailing", VIP),
     }
-    deaf = "echo {} frontend plain | socat - unix-connect:/run/haproxy/admin.sock"
+    switch_frontend = "echo {} frontend plain | socat - unix-connect:/run/haproxy/admin.sock"
     faults = {
-        holder: deaf.format("disable"),  # it refuses connections; an empty backend has another alert
+        holder: switch_frontend.format("disable"),  # the frontend refuses connections
         other: f"systemctl stop haproxy; ip address add {VIP}/32 dev lo",
         "web1": "systemctl stop chrony nginx",
     }
@@ -285,7 +285,7 @@ def test_faults_fire_and_resolve(lab: Stack, receiver: Receiver, browser: Browse
     assert (shown.state, shown.nodes["web1"], shown.holders[VIP]) == ("bad", "warn", sorted((holder, other)))
     assert f"{other}: haproxy does not run" in shown.problems
     assert shown.alerts >= {name for name, _ in wanted}
-    lab.on(holder, deaf.format("enable"))
+    lab.on(holder, switch_frontend.format("enable"))
     lab.on(other, f"ip address del {VIP}/32 dev lo; systemctl start haproxy")
     lab.on("web1", "systemctl start chrony nginx")
     over(receiver, wanted)
@@ -333,7 +333,7 @@ def test_a_missing_grafana_package_stops_nothing_else(lab: Stack) -> None:
 
 
 def test_monitoring_is_cheap(lab: Stack) -> None:
-    """At an interval of two seconds. test_alerts.py measures more nodes at the default interval."""
+    """Measures at an interval of two seconds. test_alerts.py measures more nodes at the default interval."""
     found = costs(lab, ("mon1", "web1"), 5)
     print(*found, sep="\n")
     assert {each.unit for each in found if each.node == "web1"} == {"prometheus-node-exporter", "cluster-metrics"}
@@ -368,13 +368,13 @@ def test_a_forecast_finds_a_disk_that_fills(lab: Stack) -> None:
 
     wait_for(
         "what was planted to be found", lambda: bool(found()), 3 * PATIENCE, every=5
-    )  # the forecast runs once a minute
+    )  # Prometheus loads new blocks once a minute
     row = found()[0]
     full = time.time() + 10 * 86400
     ends = [datetime.fromisoformat(row["runs_out"][end]).timestamp() for end in ("earliest", "latest")]
     assert ends[0] - 86400 / 2 <= full <= ends[1] + 86400 / 2, (
         row
-    )  # with noise, the limit is reached some hours before the trend line
+    )  # with noise, the limit is reached a few hours before the trend line
     assert cluster("forecast", "-C", lab.folder).code == 1
 
 
@@ -401,7 +401,7 @@ def test_the_history_of_metrics_is_restored(lab: Stack) -> None:
 
 
 def test_a_real_browser_draws_the_page(browser: Browser, tmp_path: Path) -> None:
-    """It uses TLS and the certificate of a user, without which there is no page."""
+    """The browser uses TLS and a user's certificate. Without the certificate, it gets no page."""
     address = browser.addresses[0]
     with browser.as_chromium(tmp_path) as real:
         assert Shown(real.dom(address)).nodes == browser.shown().nodes
@@ -484,6 +484,6 @@ def test_faults_of_a_database_fire_and_resolve(
 
 
 @only_in_drills
-def test_every_panel_has_data_where_there_is_everything(tmp_path_factory: pytest.TempPathFactory) -> None:
+def test_every_panel_has_data_in_a_cluster_with_all_services(tmp_path_factory: pytest.TempPathFactory) -> None:
     with running(tmp_path_factory.mktemp("dashboards"), EVERYTHING) as stack:
         drawn(stack, 3 * PATIENCE)

@@ -62,7 +62,7 @@ UNREACHABLE = (
 
 @dataclass(frozen=True)
 class Site:
-    """Two machines with the topology. before: the names of lb1 before the first run."""
+    """Two machines with the topology. `before` is the short and full host name of lb1 before the first run."""
 
     machines: Machines
     folder: Path

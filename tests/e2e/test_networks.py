@@ -85,7 +85,7 @@ def test_nodes_talk_over_the_cluster_network(apart: Stack) -> None:
     assert "10.89.71.13:8080" in apart.on("lb1", "grep 'server web1' /etc/haproxy/haproxy.cfg")
 
 
-def test_a_web_server_has_no_leg_among_the_clients(apart: Stack) -> None:
+def test_a_web_server_has_no_address_in_the_service_network(apart: Stack) -> None:
     assert "10.89.73." not in apart.on("web1", "ip -4 -o address")
     assert "via 10.89.71.1 " in apart.on("web1", "ip -4 route show default")
 

@@ -39,13 +39,13 @@ def nginx(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Stack]:
         yield found
 
 
-def test_reloads_cost_no_answer(nginx: Stack) -> None:
+def test_reloads_fail_no_request(nginx: Stack) -> None:
     load = reload(nginx, VIP, "nginx")
     assert load.good.total() > 200
     assert not load.bad
 
 
-def test_killed_server_costs_no_answer(nginx: Stack) -> None:
+def test_a_killed_server_fails_no_request(nginx: Stack) -> None:
     load = kill_server(nginx, VIP, "web2")
     assert load.good["web1"] > 50
     assert not load.bad

@@ -63,7 +63,7 @@ def applied(folder: Path, *words: str, code: int = 0) -> dict[str, int]:
     return {each["name"]: each["changed"] for each in done.json["stages"] if each["seconds"]}
 
 
-def test_they_run_once(lab: Stack) -> None:
+def test_playbooks_run_only_once(lab: Stack) -> None:
     assert lab.on("web2", SETTINGS) == "8082 of web1 and web2"
     assert not {"users", "app", "web"} & applied(lab.folder).keys()
 

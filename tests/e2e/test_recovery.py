@@ -18,8 +18,8 @@ from .support.command import CLUSTER, Done, cluster, start, wait_for
 from .support.data_tier import DRILL
 
 
-def four_parts(done: Done) -> None:
-    """Check that an error has all its parts, and no traceback or JSON."""
+def check_error_format(done: Done) -> None:
+    """Check that the output has an error with a next step, and no traceback or JSON."""
     assert "error: " in done.err, done
     assert "next:" in done.err, done
     assert "Traceback" not in done.err, done
@@ -57,11 +57,11 @@ def test_existing_machines_are_pinned_at_first_contact_and_converged(existing: P
     assert "host key stored" not in again.err
 
 
-def test_unreachable_node_is_a_row_and_the_others_are_done(existing: Path) -> None:
+def test_an_unreachable_node_is_reported_and_the_others_are_configured(existing: Path) -> None:
     change(existing, "web2: {address: 10.89.60.22}", "ghost: {address: 10.89.60.250}")
     done = cluster("up", existing, "--only", "base", "--no-verify", "-o", "json")
     assert done.code == 4, done
-    four_parts(done)
+    check_error_format(done)
     assert "ghost: does not answer" in done.err
     assert done.json["unreachable"] == 1
     assert done.json["failed"] == 0
@@ -73,7 +73,7 @@ def test_wrong_key_is_named(existing: Path, tmp_path: Path, stack: Stack) -> Non
     change(existing, f"key: {stack.workspace.paths.operator_key}", f"key: {other}")
     done = cluster("up", existing)
     assert done.code == 4, done
-    four_parts(done)
+    check_error_format(done)
     assert "rejects the SSH key" in done.err
     assert "Permission denied" in done.err
 
@@ -90,7 +90,7 @@ def test_changed_host_key_stops_everything_and_shows_both(existing: Path, stack:
     try:
         done = cluster("up", existing, "--only", "base")
         assert done.code == 4, done
-        four_parts(done)
+        check_error_format(done)
         assert "the host key changed" in done.err
         assert offered in done.err
         assert len(set(re.findall(r"SHA256:[A-Za-z0-9+/]{43}", done.err))) == 2
@@ -108,7 +108,7 @@ def test_a_missing_engine_is_reported_with_the_next_step(stack: Stack, tmp_path:
         (tmp_path / name).symlink_to(str(shutil.which(name)))
     done = cluster("up", stack.folder, env={"PATH": str(tmp_path)})
     assert done.code == 1, done
-    four_parts(done)
+    check_error_format(done)
     assert "podman" in done.err
     assert "install" in done.err
 
@@ -119,7 +119,7 @@ def test_a_full_disk_is_reported_before_a_change(stack: Stack) -> None:
     try:
         done = cluster("up", stack.folder, *words)
         assert done.code == 1, done
-        four_parts(done)
+        check_error_format(done)
         assert "web3" in done.err
         assert "/var/cache/apt/archives" in done.err
     finally:
@@ -153,7 +153,7 @@ def test_a_second_operator_gets_the_name_of_the_first(stack: Stack) -> None:
         wait_for("the first run to hold the lock", note.exists, 10)
         done = cluster("up", stack.folder)
         assert done.code == 75, done
-        four_parts(done)
+        check_error_format(done)
         assert f"process {first.pid}" in done.err
     finally:
         first.communicate(timeout=120)
@@ -235,7 +235,7 @@ def test_a_failed_reload_stops_the_run_without_effect_on_clients(stack: Stack) -
         with Load("10.89.60.100", pause=0.02) as load:
             done = cluster("up", stack.folder, "--only", "load_balancer")
         assert done.code == 1, done
-        four_parts(done)
+        check_error_format(done)
         assert "systemctl reload haproxy failed" in done.err
         assert "was undone, and haproxy is healthy with its previous configuration" in done.err
         assert "was not changed on this node, because the change failed on" in done.err
@@ -258,7 +258,7 @@ def test_a_failed_reload_stops_the_run_without_effect_on_clients(stack: Stack) -
 
 
 def test_a_balancer_removed_from_the_topology_gets_no_clients(stack: Stack) -> None:
-    """Otherwise it would keep its old configuration, and hold a virtual IP of other nodes."""
+    """Otherwise the removed node would keep its old configuration, and claim a virtual IP."""
     path, address = stack.folder / "topology.yml", "10.89.60.100"
     good = path.read_text()
     assert stack.holder(address) == "lb1"

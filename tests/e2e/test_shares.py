@@ -102,7 +102,7 @@ class Share:
     unhealed: int = 0  # files that the status reported during the last fault
 
     def state(self) -> dict[str, Any]:
-        """Return its part of `cluster status`."""
+        """Return the share's part of `cluster status`."""
         found: dict[str, Any] = self.stack.status()["shares"][self.name]
         return found
 
@@ -117,7 +117,7 @@ class Share:
         self.stack.on(node, f"rm -f /run/stop /run/result; {start}; sleep 2")
 
     def written(self, node: str) -> dict[str, Any]:
-        """Stop this program, and return its result."""
+        """Stop the program that `write` started, and return its result."""
         self.stack.on(node, "touch /run/stop")
         wait_for("the writer", lambda: "pause" in self.stack.on(node, "cat /run/result 2>/dev/null; true"), 30)
         found: dict[str, Any] = json.loads(self.stack.on(node, "cat /run/result"))

@@ -10,7 +10,7 @@ from .conftest import Stack, running
 from .support.command import Done, cluster, wait_for
 from .support.data_tier import only_in_drills
 
-BESIDE = "late1"
+STANDBY = "late1"
 TOPOLOGY = """
 name: e2e-standby
 lab: {release: trixie}
@@ -62,7 +62,7 @@ class Shop:
 
     def beside(self, database: str) -> dict:  # type: ignore[type-arg]
         """Return the state of a database on the standby."""
-        found: dict = json.loads(self.stack.on(BESIDE, "python3 -IB /usr/local/lib/cluster/standby look"))  # type: ignore[type-arg]
+        found: dict = json.loads(self.stack.on(STANDBY, "python3 -IB /usr/local/lib/cluster/standby look"))  # type: ignore[type-arg]
         shown: dict = found[database]  # type: ignore[type-arg]
         return shown
 
@@ -81,12 +81,12 @@ class Shop:
 
     def has(self, database: str, schema: str) -> bool:
         """Return whether the standby shows a schema."""
-        return schema in self.sql(BESIDE, "SHOW SCHEMAS", database).split()
+        return schema in self.sql(STANDBY, "SHOW SCHEMAS", database).split()
 
     def received(self, database: str, schema: str) -> bool:
         """Return whether the relay log of the standby has a schema."""
         place = f"/var/lib/cluster-standby/{database}/data/relay.0*"
-        return bool(self.stack.on(BESIDE, f"grep -ls {schema} {place} || true"))
+        return bool(self.stack.on(STANDBY, f"grep -ls {schema} {place} || true"))
 
     def is_late(self, schema: str) -> None:
         """Check that the standby of `orders` has received a schema and does not show it."""
@@ -116,7 +116,7 @@ class Shop:
 
     def balanced(self, backend: str) -> set[str]:
         """Return the servers of a backend that the load balancer reports as up."""
-        statistics = self.stack.on(BESIDE, "echo 'show stat' | socat stdio /run/haproxy/admin.sock")
+        statistics = self.stack.on(STANDBY, "echo 'show stat' | socat stdio /run/haproxy/admin.sock")
         rows = (line.split(",") for line in statistics.splitlines())
         return {row[1] for row in rows if row[0] == backend and len(row) > 17 and row[17].startswith("UP")}
 
@@ -127,7 +127,7 @@ def shop(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Shop]:
         yield Shop(stack)
 
 
-def test_one_node_stands_by_for_both(shop: Shop) -> None:
+def test_one_node_is_the_standby_of_both_databases(shop: Shop) -> None:
     assert shop.up() == 0
     shop.sql("g1", "CREATE SCHEMA first")
     shop.sql("rep1", "CREATE SCHEMA first")
@@ -141,14 +141,14 @@ def test_one_node_stands_by_for_both(shop: Shop) -> None:
     assert "spares: free1" in status
 
 
-def test_it_is_as_late_after_a_restart(shop: Shop) -> None:
-    shop.stack.on(BESIDE, "systemctl restart mariadb@orders mariadb@main", 120)
+def test_the_delay_of_a_standby_survives_a_restart(shop: Shop) -> None:
+    shop.stack.on(STANDBY, "systemctl restart mariadb@orders mariadb@main", 120)
     shop.is_late("first")
     shop.stack.settle(120)
 
 
-def test_it_follows_another_node_when_its_own_is_gone(shop: Shop) -> None:
-    shop.follows("orders", "rep2")  # on a busy machine, it may have become the primary during the last restart
+def test_a_standby_changes_its_source_when_the_source_stops(shop: Shop) -> None:
+    shop.follows("orders", "rep2")  # on a busy machine, it may have chosen the primary at its last restart
     for database, nodes in MEMBERS.items():
         gone = shop.beside(database)["follows"]
         other = next(node for node in nodes if node != gone)
@@ -158,11 +158,11 @@ def test_it_follows_another_node_when_its_own_is_gone(shop: Shop) -> None:
             shop.sql(other, "CREATE SCHEMA second")
             shop.is_prompt("second")
         shop.stack.on(gone, "systemctl start mariadb", 120)
-    shop.follows("orders", "rep2")  # it is the replica again
+    shop.follows("orders", "rep2")  # the standby prefers the replica again
     shop.stack.settle(120)
 
 
-def test_a_switchover_turns_it_round(shop: Shop) -> None:
+def test_a_standby_follows_the_new_replica_after_a_switchover(shop: Shop) -> None:
     shop.run("switchover", "orders")
     assert shop.row("orders")["primary"] == "rep2"
     shop.follows("orders", "rep1")
@@ -177,41 +177,41 @@ def test_the_standby_still_has_deleted_data(shop: Shop) -> None:
     path.write_text(TOPOLOGY.replace("{late1: 1h}", "{late1: 0s}"))
     shop.up()
     shop.sql("rep1", "CREATE TABLE stock.items (n INT PRIMARY KEY); INSERT INTO stock.items VALUES (1), (2), (3)")
-    wait_for("the rows", lambda: shop.sql(BESIDE, "SELECT COUNT(*) FROM stock.items", "orders") == "3", 60)
+    wait_for("the rows", lambda: shop.sql(STANDBY, "SELECT COUNT(*) FROM stock.items", "orders") == "3", 60)
     path.write_text(TOPOLOGY)
     assert shop.up() > 0
     assert shop.up() == 0
     shop.sql("rep1", "DROP TABLE stock.items")
-    shop.run("db", "hold", BESIDE, "orders")
+    shop.run("db", "hold", STANDBY, "orders")
     assert "applies nothing until `cluster db release late1 orders`" in " ".join(shop.stack.status()["problems"])
-    shop.stack.on(BESIDE, "systemctl restart mariadb@orders", 120)
+    shop.stack.on(STANDBY, "systemctl restart mariadb@orders", 120)
     wait_for("it to receive", lambda: shop.beside("orders").get("io") == "Yes", 60)
     assert shop.beside("orders")["sql"] == "No"
-    dump = shop.stack.on(BESIDE, "mariadb-dump --socket=/run/mysqld/orders.sock stock items")
+    dump = shop.stack.on(STANDBY, "mariadb-dump --socket=/run/mysqld/orders.sock stock items")
     load = "mariadb --no-defaults --skip-ssl stock"
     done = shop.stack.lab.exec("rep1", load.split(), stdin=dump)
     assert done.returncode == 0, done
     assert shop.sql("rep1", "SELECT COUNT(*) FROM stock.items") == "3"
-    shop.run("db", "release", BESIDE, "orders")
+    shop.run("db", "release", STANDBY, "orders")
     shop.stack.settle(120)
 
 
 def test_a_standby_that_cannot_continue_gets_a_new_copy(shop: Shop) -> None:
-    assert "already follows" in shop.refused("rejoin", BESIDE, "main")
+    assert "already follows" in shop.refused("rejoin", STANDBY, "main")
     row = "CREATE TABLE fourth.kept (n INT PRIMARY KEY, v INT); INSERT INTO fourth.kept VALUES (1, 1)"
     shop.sql("g1", f"CREATE SCHEMA fourth; {row}")
     shop.is_prompt("fourth")
     there = "SELECT COUNT(*) FROM information_schema.tables WHERE table_schema = 'fourth'"
-    wait_for("the table", lambda: shop.sql(BESIDE, there, "main") == "1", 60)
-    wait_for("the row", lambda: shop.sql(BESIDE, "SELECT COUNT(*) FROM fourth.kept", "main") == "1", 60)
-    shop.sql(BESIDE, "SET GLOBAL read_only = OFF; DELETE FROM fourth.kept", "main")  # changed by hand
+    wait_for("the table", lambda: shop.sql(STANDBY, there, "main") == "1", 60)
+    wait_for("the row", lambda: shop.sql(STANDBY, "SELECT COUNT(*) FROM fourth.kept", "main") == "1", 60)
+    shop.sql(STANDBY, "SET GLOBAL read_only = OFF; DELETE FROM fourth.kept", "main")  # changed by hand
     shop.sql("g1", "UPDATE fourth.kept SET v = 2")
     wait_for("it to stop", lambda: "does not follow" in " ".join(shop.stack.status()["problems"]), 60)
-    shop.run("rejoin", BESIDE, "main", "--yes")
-    assert shop.sql(BESIDE, "SELECT v FROM fourth.kept", "main") == "2"
+    shop.run("rejoin", STANDBY, "main", "--yes")
+    assert shop.sql(STANDBY, "SELECT v FROM fourth.kept", "main") == "2"
     shop.sql("g1", "DROP SCHEMA fourth")
     shop.stack.settle(120)
-    assert shop.stack.on(BESIDE, "ls -d /var/lib/cluster-standby/main/before-*")
+    assert shop.stack.on(STANDBY, "ls -d /var/lib/cluster-standby/main/before-*")
 
 
 def test_a_working_node_is_not_replaced(shop: Shop) -> None:
@@ -238,7 +238,7 @@ def test_a_spare_takes_the_place_of_a_dead_node(shop: Shop) -> None:
     )
     assert shop.row("orders")["acknowledging"] == 1
     assert shop.up() == 0
-    shop.follows("orders", "rep1")  # its position is older than the logs of a copy
+    shop.follows("orders", "rep1")  # free1 has no binary logs from before its copy
 
 
 def test_a_replaced_node_that_returns_is_ignored(shop: Shop) -> None:
@@ -266,7 +266,7 @@ def test_a_node_added_again_keeps_its_data(shop: Shop) -> None:
     assert (shop.stack.folder / "topology.yml").read_text() == TOPOLOGY
 
 
-def test_a_node_of_a_group_is_given_up_while_it_lives(shop: Shop) -> None:
+def test_a_running_galera_node_is_replaced_by_a_spare(shop: Shop) -> None:
     shop.run("db", "replace", "g2", "--yes")
     shop.up()
     shop.stack.settle(120)

@@ -127,7 +127,7 @@ def made(authority: Authority, *, begins: datetime, days: int = 90) -> tuple[str
     return sign(authority, signing_request(key, sorted(names)).decode(), terms, begins), key
 
 
-def test_renewals_under_load_cost_no_answer(tls: Stack) -> None:
+def test_renewals_under_load_fail_no_request(tls: Stack) -> None:
     """The certificates of haproxy and nginx are renewed by the same command."""
     context = client_context(tls)
     before = {address: serial(context, address, 443, "shop.example.com") for address in (LB1, LB2)}
@@ -144,14 +144,14 @@ def test_renewals_under_load_cost_no_answer(tls: Stack) -> None:
         assert not load.bad
 
 
-def test_a_killed_server_behind_nginx_costs_no_answer(tls: Stack) -> None:
+def test_a_killed_server_behind_nginx_fails_no_request(tls: Stack) -> None:
     load = kill_server(tls, LB2, "web2", Secure(client_context(tls), "shop.example.com").get)
     assert load.good["web1"] > 50
     assert not load.bad
 
 
 @pytest.mark.usefixtures("tls")
-def test_plain_http_is_sent_on() -> None:
+def test_plain_http_is_redirected() -> None:
     for address in (LB1, LB2):
         connection = http.client.HTTPConnection(address, timeout=5)
         connection.request("GET", "/x?y=1", headers={"Host": "shop.example.com"})
@@ -164,7 +164,7 @@ def test_a_second_run_changes_nothing(tls: Stack) -> None:
 
 
 def test_expired_certificate_and_wrong_key_are_noticed_and_renewed(tls: Stack) -> None:
-    """On lb2, the key file is overwritten. The service keeps its certificate."""
+    """lb1 gets an expired certificate. On lb2, the key file is overwritten while nginx keeps running."""
     plant(tls, "lb1", "edge-secure", *made(issuing(tls), begins=datetime.now(UTC) - timedelta(days=91)))
     other = private_text(ec.generate_private_key(ec.SECP256R1()))
     tls.on("lb2", f"cat > {FOLDER}/side-secure/key.pem <<'END'\n{other}END")

@@ -16,9 +16,9 @@ COLD_SECONDS = 120  # limit for seven nodes on two idle cores
 BIN = Path(sys.executable).parent
 ONE_OF_EACH_KIND = ("lb1", "web1", "ops1")
 WITH_ALL_ROLES = ("lb1", "web1")  # plain Ansible takes three times as long as `cluster up`
-# Appends a line to all files that roles have written, and prints their names. In some files, other lines are
-# allowed.
-SPOIL = """python3 -c '
+# Appends a line to all files that roles have written, and prints their names. It skips the files in SHARED,
+# in which lines of other programs are allowed.
+APPEND_TO_FILES = """python3 -c '
 import json
 SHARED = ("authorized_keys", "-cert.pub", "/login.defs", "/pam.d/su")
 for path in json.load(open("/var/lib/cluster/files.json")):
@@ -27,7 +27,7 @@ for path in json.load(open("/var/lib/cluster/files.json")):
         with open(path, "a") as file:
             file.write("# drift\\n")'"""
 RULES = "Load the rules, and restore the old ones if the control machine loses access"
-SPOILT_OTHERWISE = {  # the task that reports a change, and the change by hand on web2
+OTHER_MANUAL_CHANGES = {  # manual changes on web2, by the task that must report them
     "Run nginx with this configuration": "systemctl stop nginx",
     "Apply the kernel settings to the running system": "sysctl -qw net.ipv4.tcp_syncookies=0",
     RULES: "nft delete table inet cluster",
@@ -35,7 +35,7 @@ SPOILT_OTHERWISE = {  # the task that reports a change, and the change by hand o
 BROKEN = (("web2", "web"), ("ops2", "ntp"), ("web3", "web"), ("web3", "firewall"))  # node and role
 
 
-def test_from_cold_to_verified_in_time(stack: Stack) -> None:
+def test_the_first_up_is_verified_in_time(stack: Stack) -> None:
     summary = stack.first.json
     print(f"cold up: {summary['seconds']} s, {summary['changed']} changes, {summary['verify']}")
     assert summary["failed"] == summary["unreachable"] == summary["verify"]["failed"] == 0
@@ -44,7 +44,7 @@ def test_from_cold_to_verified_in_time(stack: Stack) -> None:
 
 
 def test_a_second_up_changes_nothing(stack: Stack) -> None:
-    """This includes a run that applies every role."""
+    """Neither a normal run nor one with --full changes anything."""
     for options in ((), ("--full",)):
         done = cluster("up", stack.folder, "--no-verify", "-o", "json", *options)
         assert done.code == 0, done
@@ -70,8 +70,8 @@ def test_status_has_what_scripts_rely_on(stack: Stack) -> None:
     assert all(row["synchronised"] and abs(row["offset_seconds"]) < 0.1 for row in status["time"].values())
 
 
-def test_plain_ansible_sees_and_does_the_same(stack: Stack) -> None:
-    """It applies every role, and changes nothing."""
+def test_plain_ansible_changes_nothing(stack: Stack) -> None:
+    """Plain Ansible applies every role, and changes nothing."""
     env = {**os.environ, "PATH": f"{BIN}:{os.environ['PATH']}"}
     topology = stack.folder / "topology.yml"
 
@@ -116,14 +116,14 @@ def test_verify_finds_a_stopped_service_a_missing_file_and_a_closed_port(stack: 
 
 
 def test_plan_names_every_change_by_hand_and_up_undoes_it(stack: Stack) -> None:
-    """All files of the roles are changed on a node of each kind, and each other kind of state on another node.
+    """Changes all managed files on one node of each kind, and a service, a sysctl and the firewall on web2.
 
     This needs only one `plan` and one `up`, and covers the files of new roles.
     """
     clean = cluster("plan", stack.folder, "-o", "json")
     assert (clean.code, clean.json["changes"]) == (0, []), clean
-    written = {(node, path) for node in ONE_OF_EACH_KIND for path in stack.on(node, SPOIL).split()}
-    for command in SPOILT_OTHERWISE.values():
+    written = {(node, path) for node in ONE_OF_EACH_KIND for path in stack.on(node, APPEND_TO_FILES).split()}
+    for command in OTHER_MANUAL_CHANGES.values():
         stack.on("web2", command)
     planned = cluster("plan", stack.folder, "-o", "json")
     assert planned.code == 3, planned
@@ -131,7 +131,7 @@ def test_plan_names_every_change_by_hand_and_up_undoes_it(stack: Stack) -> None:
     named = {(row["node"], line[4:]) for row in changes for line in row["diff"].splitlines() if line[:4] == "+++ "}
     assert len(written) > 60
     assert written - named == set()
-    assert SPOILT_OTHERWISE.keys() <= {row["task"] for row in changes if row["node"] == "web2"}
+    assert OTHER_MANUAL_CHANGES.keys() <= {row["task"] for row in changes if row["node"] == "web2"}
     assert "# drift" in stack.on("web1", "cat /etc/nginx/nginx.conf")
     mended = cluster("up", stack.folder, "--no-verify", "-o", "json")
     assert (mended.code, mended.json["changed"]) == (0, len(changes)), mended

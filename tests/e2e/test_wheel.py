@@ -29,7 +29,7 @@ def run(*words: object, cwd: Path) -> None:
     assert done.returncode == 0, done.stdout[-3000:] + done.stderr[-3000:]
 
 
-def test_the_newest_packages_do_the_main_job(tmp_path: Path) -> None:
+def test_a_pip_installation_sets_up_a_cluster(tmp_path: Path) -> None:
     """Checks that an installation from a git URL works.
 
     pip builds the wheel of the last commit and installs the newest packages that pyproject.toml allows. All other

@@ -23,7 +23,7 @@ def by_variable(hosts: dict[str, dict[str, Any]]) -> dict[str, dict[str, Any]]:
 
 
 def dump(value: Any, indent: int = 0, taken: int = 0) -> str:
-    """Return JSON in which a list or object is on one line if it fits. taken: characters before the value."""
+    """Return JSON in which a list or object is on one line if it fits after `taken` other characters."""
     line = json.dumps(value, ensure_ascii=False, sort_keys=True)
     if len(line) + taken <= WIDTH or not value or not isinstance(value, dict | list):
         return line

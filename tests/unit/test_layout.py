@@ -83,7 +83,7 @@ def lab_subnets() -> list[tuple[IPv4Network, str]]:
     ]
 
 
-def test_no_lab_lies_where_another_was_left_behind() -> None:
+def test_subnets_of_labs_do_not_overlap() -> None:
     """A killed lab leaves its network, which would block the next lab with the same subnet."""
     found = lab_subnets()
     named = {path for _, path in found}

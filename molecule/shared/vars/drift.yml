@@ -5,16 +5,16 @@
 #   drift_works  shell command that succeeds on the node if the service works
 drift_role: "{{ role_tested | default(lookup('ansible.builtin.env', 'MOLECULE_SCENARIO_NAME') | split('-') | first) }}"
 
-# Lists all files with their checksums.
+# Shell command that lists all of drift_files with their checksums.
 drift_show_files: find {{ drift_files | join(' ') }} -type f -exec sha256sum {} + | sort -k 2
 
-# The output changes if the service is started, stopped or reloaded.
+# Shell command whose output changes if the service is started, stopped or reloaded.
 drift_show_service: >-
   {{ 'systemctl show -p ActiveState,MainPID,InvocationID,StateChangeTimestampMonotonic ' ~ drift_unit
      if drift_unit else 'true' }}
 
-# Requests the URL that follows, and fails without a page. Nodes have no curl.
+# Shell command that requests the URL written after it, and fails without a page. Nodes have no curl.
 drift_get: python3 -c 'import sys, urllib.request; urllib.request.urlopen(sys.argv[1], timeout=3)'
 
-# Whether this is the first node of the play. Some tests break it in another way than the other nodes.
+# Whether this is the first node of the play. Some tests break it differently from the other nodes.
 drift_on_first: "{{ inventory_hostname == ansible_play_hosts_all | first }}"

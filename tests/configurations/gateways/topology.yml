@@ -1,5 +1,5 @@
 # Two gateways with addresses in the networks outside and inside. All addresses move if a node loses either network, and
-# a program on the node is told.
+# a program on the node is notified.
 # Source: zillow/linuxgateway, etc/keepalived/keepalived.conf
 name: configurations
 provider: podman

@@ -1,4 +1,4 @@
-# The entrance to a new Kubernetes cluster. Its first machine is outside, and serves until the control plane does.
+# The load balancer of a new Kubernetes cluster. An external bootstrap machine serves until the control plane is up.
 # Source: Akaronte/okd4.12-install, haproxy.cfg
 name: configurations
 provider: podman

@@ -1,4 +1,4 @@
-# The ports of a mail server. A mailbox may be silent for an hour, a delivery for five minutes, other ports for one.
+# The ports of a mail server. Idle timeouts: an hour for mailboxes, five minutes for deliveries, otherwise one minute.
 # Source: forthy42/stalwart-haproxy-docker, etc/haproxy/haproxy.cfg
 name: configurations
 provider: podman

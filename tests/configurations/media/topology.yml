@@ -16,7 +16,7 @@ load_balancers:
           - {paths: [/library], backend: library}
           - {paths: [/socket.io, /v1], backend: player}
           - {hosts: [tools.example.com], backend: tools}
-          - {hosts: [tools.example.com], paths: [/socket.io, /v1], backend: player} # a host comes before paths
+          - {hosts: [tools.example.com], paths: [/socket.io, /v1], backend: player} # host routes take precedence
     backends:
       pages: {nodes: [app1], port: 3000}
       player:
@@ -24,7 +24,7 @@ load_balancers:
         check: {interval: 5s, fall: 1, rise: 1}
         servers: {main: {node: app1, options: slowstart 10s}}
       tools: {nodes: [app1], port: 3010}
-      library: # follows the address of this name in DNS, which has none here
+      library: # resolved by DNS; the name does not exist in the test
         port: 80
         servers: {hosted: {address: library.invalid}}
         error_page: down.html

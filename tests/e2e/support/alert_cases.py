@@ -17,7 +17,7 @@ from .command import CHECKOUT
 TOPOLOGY = CHECKOUT / "tests" / "golden" / "inventories" / "monitoring.yml"  # has everything that can be monitored
 WATCHER = "mon1"
 STEP = 15  # seconds between two values of a series
-SPARE = 120  # seconds after which a rule must fire
+MARGIN = 120  # seconds that a rule may take to fire, in addition to its `for`
 LONG, HOURS = 1200, 4000  # seconds; longer cases are evaluated less often
 DAY, WEEK = 86400, 7 * 86400
 Rules = list[dict[str, Any]]
@@ -27,9 +27,14 @@ Rules = list[dict[str, Any]]
 class Case:
     """Series for which a rule fires, and series for which it does not.
 
-    labels: of the alert, in addition to those of the rule. says: the text for `<value>` or `<duration>` in the
-    summary. seconds: the time at which the rule must fire; by default, soon after its `for`. step: seconds between
-    two values of a series.
+    Attributes:
+        alert: Name of the alert.
+        wrong: Series that make the alert fire, as values by series name.
+        well: Series that must not make it fire.
+        labels: Labels that the alert has in addition to those of the rule.
+        says: The text that replaces `<value>` or `<duration>` in the summary.
+        seconds: The time at which the rule must fire. By default, this is soon after its `for`.
+        step: Seconds between two values of a series.
     """
 
     alert: str
@@ -66,7 +71,7 @@ def rates(*parts: tuple[float, int], step: int) -> str:
 
 
 def one(series: str, wrong: float, well: float, *, says: str = "", **labels: str) -> tuple[Any, ...]:
-    """Return the series, labels and text for a rule on one series."""
+    """Return the arguments `wrong`, `well`, `labels` and `says` of a Case whose rule reads one series."""
     marks = ",".join(f'{key}="{value}"' for key, value in labels.items())
     name = f"{series}{{{marks}}}"
     return {name: always(wrong)}, {name: always(well)}, labels, says
@@ -87,7 +92,7 @@ ASKED = 'haproxy_backend_http_requests_total{instance="lb1",proxy="shop"}'
 SERVER_UP = 'cluster_backend_server_up{{instance="{}",proxy="api",server="{}"}}'
 POOL_UP = 'haproxy_backend_status{instance="lb1",proxy="shop",state="UP"}'
 SEEN = {"balancer": "edge", "frontend": "shop", "address": "192.0.2.100", "proxy": "shop"}
-LOOK = 'probe_{}{{job="frontends",instance="{}",' + ",".join(f'{k}="{v}"' for k, v in SEEN.items()) + "}}"
+PROBE = 'probe_{}{{job="frontends",instance="{}",' + ",".join(f'{k}="{v}"' for k, v in SEEN.items()) + "}}"
 OFFICE_HOURS = [(20.0, DAY // 2), (100.0, DAY // 2)] * 7  # requests per second at night and by day
 NIGHTS = [(0.1, DAY // 2), (0.3, DAY // 2)] * 7  # response times in seconds, during and without backups
 SESSIONS, SESSION_LIMIT = (
@@ -118,7 +123,7 @@ def disk(size: int, free: int, avail: int) -> dict[str, str]:
 
 
 def missing(alert: str, kind: str, name: str = "orders") -> Case:
-    """Return the case of a missing backup, next to an existing one of `main`."""
+    """Return a case in which the backup of `name` is missing, while `main` has one."""
     of_main, of_another = BACKUP.format("main", kind), BACKUP.format(name, kind)
     labels = {"database": name, "instance": "mon1", "kind": kind}
     both = {of_main: always(1), of_another: always(1)}
@@ -126,13 +131,13 @@ def missing(alert: str, kind: str, name: str = "orders") -> Case:
 
 
 def running_out(name: str, used: str, limit: str, labels: Mapping[str, str]) -> Iterator[Case]:
-    """Yield cases of a limit of 100 connections that is reached within 4 hours, and of limits that are not."""
+    """Yield cases in which a limit of 100 connections is reached within 4 hours, each with a counterexample."""
     a_day_on, hour = 79_200 + 3300, 4200
     for wrong, well, seconds in (
         ("20+0.2x{n}", always(76), hour),
         ("20+0.2x{n}", "60+0.01x{n}", hour),  # not within 4 hours
         ("20+0.2x{n}", "_x120 20+0.4x{n}", hour),  # without history
-        ("20+0x5279 20+0.25x{n}", "20+0.25x239 80+0x239 20+0x4799 20+0.25x{n}", a_day_on),  # as yesterday
+        ("20+0x5279 20+0.25x{n}", "20+0.25x239 80+0x239 20+0x4799 20+0.25x{n}", a_day_on),  # same as yesterday
     ):
         yield Case(
             name, {used: wrong, limit: always(100)}, {used: well, limit: always(100)}, labels, seconds=seconds
@@ -158,7 +163,7 @@ CASES: tuple[Case, ...] = (
     Case(
         "DiskFillsSoon",
         {AVAIL: "40e9-10e6x{n}", SIZE: always(100e9)},
-        {AVAIL: "40e9-1e6x{n}", SIZE: always(100e9)},  # by 6 GB a day
+        {AVAIL: "40e9-1e6x{n}", SIZE: always(100e9)},  # shrinks by only 6 GB a day
         DISK,
         seconds=6 * 3600 + 600,
     ),
@@ -179,7 +184,7 @@ CASES: tuple[Case, ...] = (
     Case(
         "DiskFillsSoon",
         {AVAIL: "40e9-10e6x{n}", SIZE: always(100e9)},
-        {AVAIL: "_x1200 40e9-100e6x{n}", SIZE: always(100e9)},  # exists only for an hour
+        {AVAIL: "_x1200 40e9-100e6x{n}", SIZE: always(100e9)},  # has only one hour of history
         DISK,
         seconds=6 * 3600 + 600,
     ),
@@ -285,33 +290,33 @@ CASES: tuple[Case, ...] = (
     Case(
         "ErrorsServed",
         {ANSWERS.format("5xx"): growing(10), POOL_UP: always(1)},
-        {ANSWERS.format("5xx"): growing(10), POOL_UP: "1x4 0 0 1x{n}"},  # it was empty a moment ago
+        {ANSWERS.format("5xx"): growing(10), POOL_UP: "1x4 0 0 1x{n}"},  # the backend was empty a moment ago
         {"balancer": "edge", "proxy": "shop"},
         "100",
     ),
     Case(
         "FrontendFailing",
-        {LOOK.format("success", "mon1"): always(0)},
-        {LOOK.format("success", "mon1"): always(1)},
+        {PROBE.format("success", "mon1"): always(0)},
+        {PROBE.format("success", "mon1"): always(1)},
         SEEN,
     ),
     Case(
         "FrontendFailing",
-        {LOOK.format("success", each): always(0) for each in ("mon1", "mon2")},  # one alert, not two
-        {LOOK.format("success", "mon1"): "1 0 1x{n}"},
+        {PROBE.format("success", each): always(0) for each in ("mon1", "mon2")},  # one alert, not two
+        {PROBE.format("success", "mon1"): "1 0 1x{n}"},
         SEEN,
     ),
     Case(
         "FrontendSlow",
-        {LOOK.format("success", "mon1"): always(1), LOOK.format("duration_seconds", "mon1"): always(0.75)},
-        {LOOK.format("success", "mon1"): always(0), LOOK.format("duration_seconds", "mon1"): always(5)},
+        {PROBE.format("success", "mon1"): always(1), PROBE.format("duration_seconds", "mon1"): always(0.75)},
+        {PROBE.format("success", "mon1"): always(0), PROBE.format("duration_seconds", "mon1"): always(5)},
         SEEN,
         "750ms",
     ),
     Case(
         "FrontendCertificateEnds",
-        {LOOK.format("ssl_earliest_cert_expiry", "mon1"): always(86400)},
-        {LOOK.format("ssl_earliest_cert_expiry", "mon1"): always(20 * 86400)},
+        {PROBE.format("ssl_earliest_cert_expiry", "mon1"): always(86400)},
+        {PROBE.format("ssl_earliest_cert_expiry", "mon1"): always(20 * 86400)},
         SEEN,
         "23h 55m 30s",
     ),
@@ -382,7 +387,7 @@ CASES: tuple[Case, ...] = (
             " ".join(["0+0.1x79"] * 20),  # catches up every 20 minutes
             "3+0.0001x{n}",  # not within a day
             "_x1200 3+0.01x{n}",  # without history
-            "15+0.01x{n}",  # too long a delay has another alert
+            "15+0.01x{n}",  # ReplicationLagging covers this
         )
     ),
     *(
@@ -425,7 +430,7 @@ CASES: tuple[Case, ...] = (
             [*NIGHTS, (0.1, DAY // 2), (0.3, DAY // 2)],  # as every night
             [(0.01, WEEK), (0.04, DAY)],  # too short to notice
             [(0.2, WEEK), (0.35, DAY)],  # less than twice as long
-            [(0.1, WEEK), (0.6, DAY)],  # slow responses have another alert
+            [(0.1, WEEK), (0.6, DAY)],  # AnswersSlow covers this
         )
     ),
     Case("CoordinationNoLeader", *one("etcd_server_has_leader", 0, 1, instance="web1")),
@@ -498,7 +503,7 @@ CASES: tuple[Case, ...] = (
         Case(
             alert,
             {series: "0 0 0 7x{n}"},
-            {series: always(7)},  # long ago
+            {series: always(7)},  # the counter rose long ago
             {"instance": "mon1", "endpoint": "search"},
         )
         for alert, series in (
@@ -509,7 +514,7 @@ CASES: tuple[Case, ...] = (
     Case(
         "TargetMissing",
         {UP: always(1), 'up{job="mysqld",instance="lb1"}': always(0)},
-        {UP: always(0), 'up{job="mysqld",instance="lb1"}': always(0)},  # unreachable nodes have another alert
+        {UP: always(0), 'up{job="mysqld",instance="lb1"}': always(0)},  # NodeDown covers this
         {"job": "mysqld", "instance": "lb1"},
     ),
     Case("PrometheusConfigRefused", *one("prometheus_config_last_reload_successful", 0, 1, instance="mon1")),
@@ -574,7 +579,7 @@ def summary(rule: dict[str, Any], case: Case) -> str:
 def unit_test(case: Case, known: Rules, *, fires: bool) -> dict[str, Any]:
     """Return one test for promtool (see "Unit testing for rules" in the documentation of Prometheus)."""
     rule = next(each for each in known if each.get("alert") == case.alert)
-    at = case.seconds or int(rule["for"].rstrip("s")) + SPARE
+    at = case.seconds or int(rule["for"].rstrip("s")) + MARGIN
     series, values = (case.wrong if fires else case.well), at // case.step + 10
     expected = {
         "exp_labels": {**case.labels, **rule["labels"]},
@@ -631,7 +636,7 @@ def once(tests: Iterable[dict[str, Any]]) -> list[dict[str, Any]]:
 
 
 def end(test: dict[str, Any]) -> int:
-    """Return the second at which a test is evaluated."""
+    """Return the time at which a test is evaluated, in seconds from the start of its series."""
     return int(test["alert_rule_test"][0]["eval_time"].rstrip("s"))
 
 

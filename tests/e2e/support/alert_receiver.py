@@ -15,8 +15,8 @@ from ..conftest import Stack, place, running
 from .command import cluster, wait_for
 
 TOKEN = "a-token-for-this-test"
-ABOUT = ("instance", "address", "proxy", "database", "cache")  # labels with the subject, in this order
-PATIENCE = 60  # seconds; an alert takes about five, and the machine may be busy
+ABOUT = ("instance", "address", "proxy", "database", "cache")  # the first one present names the subject
+PATIENCE = 60  # seconds; an alert needs about five, but the machine may be busy
 
 
 @dataclass
@@ -38,7 +38,7 @@ class Receiver:
             self.summaries.append(alert["annotations"]["summary"])
 
     def waited(self, wanted: set[tuple[str, str]], status: str, seconds: float) -> float:
-        """Wait until all these alerts have a status, and return the seconds. Raises AssertionError."""
+        """Wait until all `wanted` alerts have `status`, and return the seconds waited. Raises AssertionError."""
 
         def lacking() -> set[tuple[str, str]]:
             return {each for each in wanted if self.state.get(each) != status}
@@ -100,7 +100,7 @@ def provoke(
     wanted: set[tuple[str, str]],
     seconds: float = PATIENCE,
 ) -> None:
-    """Run a command on each node, and wait until the receiver gets these alerts."""
+    """Run the command in `faults` on each of its nodes, and wait until the `wanted` alerts fire."""
     for node, command in faults.items():
         stack.on(node, command)
     took = receiver.waited(wanted, "firing", seconds)
@@ -108,6 +108,6 @@ def provoke(
 
 
 def over(receiver: Receiver, wanted: set[tuple[str, str]]) -> None:
-    """Wait until the receiver gets the end of these alerts."""
+    """Wait until the receiver is told that the `wanted` alerts are resolved."""
     took = receiver.waited(wanted, "resolved", PATIENCE)
     print(f"received their end {took:.1f} s after the faults were gone")

@@ -1,7 +1,9 @@
-"""An application for tests of load balancers. Runs on a node: python3 application.py NAME PORT [TCP_PORT H2_PORT].
+"""An application for tests of load balancers. It runs on a node.
 
-PORT serves HTTP/1.1 with WebSockets and server-sent events; TCP_PORT returns what it gets; H2_PORT serves HTTP/2
-without TLS (RFC 9113), as gRPC servers do.
+Usage: python3 application.py NAME PORT [TCP_PORT H2_PORT]
+
+PORT serves HTTP/1.1 with WebSockets and server-sent events. TCP_PORT echoes what it receives. H2_PORT serves
+HTTP/2 without TLS (RFC 9113), as gRPC servers do.
 """
 
 import sys
@@ -12,7 +14,7 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from socketserver import BaseRequestHandler, ThreadingTCPServer
 from threading import Thread
 
-EVENTS, PAUSE = 2, 4  # seconds between events; longer than server_timeout of the tests
+EVENTS, PAUSE = 2, 4  # number of events, and seconds between them (longer than the tests' server_timeout)
 HEADERS, DATA, SETTINGS, END_STREAM, END_HEADERS, ACK = 1, 0, 4, 1, 4, 1
 
 
@@ -55,7 +57,7 @@ class Http(BaseHTTPRequestHandler):
         self.wfile.write(text.encode())
 
     def upgrade(self) -> None:
-        """Switch protocols, and return what the client sends."""
+        """Switch to the WebSocket protocol, and echo what the client sends."""
         self.send_response(101)
         self.send_header("Upgrade", "websocket")
         self.send_header("Connection", "Upgrade")
@@ -78,7 +80,7 @@ class Http(BaseHTTPRequestHandler):
 
 
 class Tcp(BaseRequestHandler):
-    """A service that returns what it gets, also the header of the PROXY protocol."""
+    """A service that echoes what it receives, including the header of the PROXY protocol."""
 
     def handle(self) -> None:
         """Serve a connection."""
@@ -120,7 +122,7 @@ def frame(kind: int, flags: int, stream: int, payload: bytes = b"") -> bytes:
 
 
 def echo(connection: object) -> None:
-    """Return everything that a connection sends."""
+    """Echo everything that arrives on a connection."""
     while data := connection.recv(4096):  # type: ignore[attr-defined]
         connection.sendall(data)  # type: ignore[attr-defined]
 

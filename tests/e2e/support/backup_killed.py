@@ -9,13 +9,16 @@ ROWS, PATIENCE = 200, 240
 UNDO = ("restore", "main", "--undo", "--yes")
 
 
-def ends_well(
+def check_killed_restore(
     shop: Shop, backups: Backups, stage: str, after: float, way: str, *, undo_killed: float | None = None
 ) -> None:
     """Kill a restore, finish or undo it, and check the rows on every node and the next backup.
 
-    after: seconds since the start of the stage. way: `again` or `undo`. undo_killed: seconds after which the undo
-    is killed as well, before it is repeated.
+    Args:
+        stage: The stage in which the restore is killed.
+        after: Seconds between the start of that stage and the kill.
+        way: `again` repeats the restore, `undo` undoes it.
+        undo_killed: If set, the undo is also killed after this number of seconds, and then repeated.
     """
     table = f"killed_{stage}_{after:g}_{way}".replace(".", "_")
     shop.say(f"CREATE TABLE {table} (id INT PRIMARY KEY)")
@@ -36,7 +39,9 @@ def ends_well(
     backups.verb("backup", "verify", "main")
 
 
-def node_ends_well(shop: Shop, backups: Backups, stage: str, after: float, way: str, node: str = "db3") -> None:
+def check_killed_node_restore(
+    shop: Shop, backups: Backups, stage: str, after: float, way: str, node: str = "db3"
+) -> None:
     """Kill the restore of one node, finish or undo it, and check that no node lacks a row."""
     table = f"alone_{stage}_{after:g}_{way}".replace(".", "_")
     words = ("restore", "main", "--node", node)

@@ -15,7 +15,7 @@ from typing import Any
 from ..conftest import Stack
 from .command import Done, cluster, kill_in, wait_for
 
-PERIOD, SPARE_CORES, MANY = 100_000, 0.4, 64  # microseconds; cores reserved for clients; cores without a limit
+PERIOD, SPARE_CORES, MANY = 100_000, 0.4, 64  # microseconds; cores left for clients; cores that mean "no limit"
 SETTLED = "until ! systemctl list-units --no-legend 'cluster-backup@*' | grep -q activating; do sleep 0.2; done"
 SOCKET = "/var/lib/cluster-backup/scratch/main-look/0.sock"
 FIND = """
@@ -40,7 +40,7 @@ EMPTY = "rm {0}/filler && mount -o remount,size=2g {0}"
 DIGESTS = "sha256sum /srv/site/deep/page; tar -C / --sort=name --numeric-owner -c srv/site | sha256sum"
 SITE = f"""mkdir -p /srv/site/deep && head -c 300000 /dev/urandom > /srv/site/deep/page
 chown mysql /srv/site/deep/page && chmod 604 /srv/site/deep/page && ln -sf deep/page /srv/site/link && {DIGESTS}"""
-SPOILED = "echo spoiled > /srv/site/deep/page; rm /srv/site/link; echo new > /srv/site/other; "
+CHANGE_SITE = "echo spoiled > /srv/site/deep/page; rm /srv/site/link; echo new > /srv/site/other; "
 # Overwrites data of a running server, and kills the server.
 ROT = """cd /var/lib/mysql && for name in ibdata1 shop/*.ibd; do
 dd if=/dev/urandom of=$name bs=16k seek=3 count=60 conv=notrunc status=none; done
@@ -49,7 +49,7 @@ PURGE = """{0} -e 'FLUSH BINARY LOGS'
 here() {{ {0} -BNe 'SHOW BINARY LOGS'; }}
 until [ "$(here | wc -l)" = 1 ]; do
 {0} -e "PURGE BINARY LOGS TO '$(here | tail -n 1 | cut -f1)'"; sleep 0.5; done"""
-OWN = "python3 -I /usr/local/lib/cluster/exchanger look | grep -q '\"own\": true'"  # no copy from another node
+OWN = "python3 -I /usr/local/lib/cluster/exchanger look | grep -q '\"own\": true'"  # the data is from the backup
 LARGEST = "$(find {0}/data -type f -printf '%s %p\\n' | sort -n | tail -1 | cut -d' ' -f2)"
 
 
@@ -70,11 +70,11 @@ class Backups:
         return done
 
     def killed(self, stage: str, *words: str, after: float = 0.0) -> None:
-        """Run `cluster WORDS -C ...`, and kill all its processes some seconds after a stage has started."""
-        assert kill_in(stage, (*words, "-C", self.stack.folder), after), f"{stage} was over"
+        """Run `cluster WORDS -C ...`, and kill all its processes `after` seconds into a stage."""
+        assert kill_in(stage, (*words, "-C", self.stack.folder), after), f"{stage} ended before the kill"
 
     def run(self, *words: str) -> dict[str, Any]:
-        """Make a backup after running timers have finished, and return the result from the node."""
+        """Wait for scheduled backups to finish, make a backup, and return the backup node's result."""
         self.stack.on(self.node, SETTLED, 300)
         done = self.verb("backup", "run", self.database, *words, "-o", "json")
         result: dict[str, Any] = done.json["runs"][0]["result"]
@@ -91,7 +91,7 @@ class Backups:
         return [each["id"] for each in self.all() if not kinds or each["kind"] in kinds]
 
     def restored(self, sql: str) -> str:
-        """Return the answer of the scratch server with the restored data."""
+        """Run SQL on the scratch server, which has the restored data, and return the output."""
         client = f"{self.client} -BN --socket={SOCKET}"
         return self.stack.on(self.node, f"echo {shlex.quote(sql)} | {client}")
 
@@ -102,16 +102,16 @@ class Backups:
         return found
 
     def fetched_beyond(self, moment: float, seconds: float = 180) -> None:
-        """Wait until a timer has fetched everything before this moment (seconds since 1970)."""
+        """Wait until a scheduled run has fetched all binary logs up to `moment`, a Unix time."""
         wait_for("a fetch", lambda: self.last_fetch() > moment, seconds)
 
     def last_fetch(self) -> float:
-        """Return the time of the last successful fetch, which may have been empty."""
+        """Return the Unix time of the last successful fetch of binary logs, even if it was empty."""
         return float((self.state().get("binlogs", {}).get("good") or {}).get("at", 0))
 
     @contextmanager
     def quiet(self) -> Iterator[None]:
-        """Stop the timers, and start them at the end."""
+        """Stop the backup timers for the duration of the block."""
         self.stack.on(self.node, f"systemctl stop cluster-backup.target; {SETTLED}", 300)
         try:
             yield
@@ -119,7 +119,7 @@ class Backups:
             self.stack.on(self.node, "systemctl start cluster-backup.target")
 
     @contextmanager
-    def with_cores_of_their_own(self) -> Iterator[None]:
+    def with_separate_cores(self) -> Iterator[None]:
         """Limit each node to its share of this machine's cores, and remove the limits at the end."""
         engine, lab = self.stack.lab.engine, self.stack.lab.name
         names = [f"{lab}-{node}" for node in self.stack.workspace.topology.nodes]
@@ -146,7 +146,7 @@ class Backups:
 
     @contextmanager
     def small(self) -> Iterator[None]:
-        """Fill the disk of the store, and free it at the end."""
+        """Fill the disk of the repository for the duration of the block."""
         with self.quiet():
             self.stack.on(self.node, FILL.format(self.store), 120)
         try:
@@ -156,7 +156,7 @@ class Backups:
 
     @contextmanager
     def away(self) -> Iterator[None]:
-        """Hide the store like an unmounted disk, and restore it at the end."""
+        """Hide the repository for the duration of the block, as if its disk were unmounted."""
         with self.quiet():
             self.stack.on(self.node, f"cd {self.store} && mv config away && mv data data.away")
         try:
@@ -197,7 +197,7 @@ class Backups:
 
     @contextmanager
     def nothing_fetched(self, nodes: Sequence[str]) -> Iterator[None]:
-        """Stop the servers of copies on these nodes, and start them at the end."""
+        """Stop the backup source service on `nodes` during the block, so that nothing can be fetched."""
         for node in nodes:
             self.stack.on(node, "systemctl stop cluster-backup-source")
         try:
@@ -207,7 +207,7 @@ class Backups:
                 self.stack.on(node, "systemctl start cluster-backup-source")
 
     def outlives(self, folder: Path) -> str:
-        """Return the store that remains without nodes: the bucket, or a copy of the repository in `folder`."""
+        """Return a repository that survives the loss of all nodes: the bucket, or a new copy in `folder`."""
         if self.store.startswith("s3:"):
             return self.store
         with self.quiet():
@@ -218,7 +218,7 @@ class Backups:
         return str(folder)
 
     def restic(self, words: str) -> str:
-        """Return a shell command with the settings of restic on the node."""
+        """Return a shell command that runs `words` with the node's restic environment."""
         home = "/var/lib/cluster-backup"
         names = f"RESTIC_REPOSITORY={self.store} RESTIC_PASSWORD_FILE=/etc/cluster/backup.key HOME={home}"
         return f"runuser -u mysql -- env {names} RESTIC_CACHE_DIR={home}/cache sh -c {shlex.quote(words)}"
@@ -229,16 +229,16 @@ class Backups:
         return self.restic(f"{find} | xargs restic forget")
 
     def bit_flip(self) -> str:
-        """Return the command that changes one bit of the largest file."""
+        """Return the command that changes one bit of the repository's largest file."""
         place = LARGEST.format(self.store)
         return f"chmod u+w {place}; python3 -c {shlex.quote(FLIP)} {place}"
 
     def truncation(self) -> str:
-        """Return the command that truncates the largest file."""
+        """Return the command that truncates the repository's largest file."""
         return f"chmod u+w {LARGEST.format(self.store)}; truncate -s -1000 {LARGEST.format(self.store)}"
 
     def compressions(self) -> str:
-        """Return the seconds and the size of a full copy for each compression level of restic."""
+        """Return a report of the duration and size of a full backup at each compression level of restic."""
         script = f"""restic snapshots --json --tag kind:full | python3 -c '
 import json, sys
 print(json.load(sys.stdin)[-1]["id"])' > /var/tmp/id

@@ -1,4 +1,4 @@
-"""Recovery of a lost cluster from its store and the recovery sheet, without nodes, control machine or topology."""
+"""Recovery from a backup repository and the recovery sheet, after nodes and control machine were lost."""
 
 import time
 from dataclasses import replace
@@ -15,7 +15,7 @@ from .command import cluster, kill_in
 ROWS, PATIENCE = 200, 240
 
 
-def made_again(shop: Shop, backups: Backups, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def check_rebuild(shop: Shop, backups: Backups, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     """Recover a lost cluster with `cluster up --restore-from`, which is killed once, and check all rows.
 
     A further run must not change the data. New backups must work with the same keys.
@@ -37,10 +37,10 @@ def made_again(shop: Shop, backups: Backups, tmp_path: Path, monkeypatch: pytest
     for name in ("state", "config"):
         monkeypatch.setenv(f"XDG_{name.upper()}_HOME", str(tmp_path / "new-home" / name))
     words = ("up", folder, "--restore-from", store, "--recovery-sheet", sheet)
-    assert kill_in("exchange", words, after=1.0), "the first try was over"
+    assert kill_in("exchange", words, after=1.0), "the first attempt ended before it was killed"
     done = cluster(*words, timeout=1500)
     assert done.code == 0, done
-    print(f"made again in {done.seconds:.0f} s, after one that was killed")
+    print(f"rebuilt in {done.seconds:.0f} s, after a killed attempt")
     again = replace(shop)  # reads the current password
     assert again.password == shop.password
     assert again.everywhere("lost") == [there] * len(shop.nodes)

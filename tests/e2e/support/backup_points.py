@@ -1,4 +1,4 @@
-"""Restores to random moments while rows are inserted, changed and deleted."""
+"""Restores to random points in time while rows are inserted, changed and deleted."""
 
 import random
 import threading
@@ -16,10 +16,10 @@ from .backup_shop import Shop
 from .data_tier import SEED
 
 ROW = "CRC32(CONCAT_WS('-', id, payload))"
-APART = (0.1, 1.5)  # seconds between two moments
+APART = (0.1, 1.5)  # least and most seconds between two restore points
 ROWS, PATIENCE = 100, 60
 OFF = 1.0  # tolerance in seconds of a restore to a time
-CHANGING = 300  # rows of the table that do not belong to the ledger
+CHANGING = 300  # number of rows that are changed at random, apart from the ledger's rows
 
 
 @contextmanager
@@ -57,10 +57,10 @@ def changing(shop: Shop, table: str) -> Iterator[None]:
         thread.join(PATIENCE)
 
 
-def all_are_exact(shop: Shop, backups: Backups, count: int) -> None:
-    """Restore this number of positions, and a third as many times, and compare all rows.
+def check_random_restores(shop: Shop, backups: Backups, count: int) -> None:
+    """Restore to `count` GTID positions and to a third as many timestamps, and compare all rows.
 
-    There are three backups: before the first position, after a third, and after two thirds.
+    Three backups are made: before the first position, after a third of the positions, and after two thirds.
     """
     chance, found = random.Random(SEED), dict[str, set[int]]()
     moments: list[int] = []
@@ -79,7 +79,7 @@ def all_are_exact(shop: Shop, backups: Backups, count: int) -> None:
     for moment in moments:
         to_the_second(backups, ledger, moment)
     print(
-        f"{len(found)} positions and {len(moments)} seconds of {ledger.acknowledged} rows restored (seed {SEED}), "
+        f"{len(found)} positions and {len(moments)} times restored, {ledger.acknowledged} rows (seed {SEED}), "
         f"{sum(seconds) / len(seconds):.1f} s each, {max(seconds):.1f} at most"
     )
 
@@ -88,7 +88,7 @@ def exact(backups: Backups, position: str, rows: set[int]) -> float:
     """Restore to a position, compare the rows, and return the seconds that the restore took."""
     done = backups.verb("restore", backups.database, "--to", "scratch", "--at", position, "-o", "json").json
     there = {int(line) for line in backups.restored(f"SELECT {ROW} FROM shop.points").split()}
-    assert there == rows, f"{position}: {len(rows - there)} rows are missing, {len(there - rows)} are others"
+    assert there == rows, f"{position}: {len(rows - there)} rows are missing, {len(there - rows)} are extra"
     backups.verb("restore", backups.database, "--to", "scratch", "--discard")
     return float(done["seconds"])
 
@@ -103,5 +103,5 @@ def to_the_second(backups: Backups, ledger: Ledger, moment: int) -> None:
     when = {each.number: each.moment + shift - moment for each in ledger.records() if each.kind == OK}
     late = {number for number, seconds in when.items() if seconds < -OFF} - there
     early = {number for number in there if when.get(number, 0.0) > OFF}
-    assert not late, f"{text}: {len(late)} rows of before are missing"
-    assert not early, f"{text}: {len(early)} rows of after are there"
+    assert not late, f"{text}: {len(late)} earlier rows are missing"
+    assert not early, f"{text}: {len(early)} later rows were restored"

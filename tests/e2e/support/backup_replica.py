@@ -1,4 +1,4 @@
-"""Restore of a replica, db2, from a backup while its primary, db1, continues. For both database engines."""
+"""Restore of the replica db2 from a backup while the primary db1 keeps running, with MariaDB or MySQL."""
 
 import time
 from functools import partial
@@ -13,7 +13,7 @@ ROWS, PATIENCE = 200, 240
 WORDS = ("restore", "main", "--node", "db2")
 
 
-def bad_data_is_put_back(shop: Shop, backups: Backups) -> None:
+def check_replica_restore(shop: Shop, backups: Backups) -> None:
     """Restore a replica with damaged data, kill the restore once, and check that it has all acknowledged rows."""
     with shop.ledger("rotten") as ledger:
         ledger.wait_for(ROWS, PATIENCE)
@@ -38,7 +38,7 @@ def both_have_the_same(shop: Shop, table: str) -> bool:
     return primary == replica
 
 
-def who_could_not_follow_is_left_alone(shop: Shop, backups: Backups) -> None:
+def check_refusal_without_binlogs(shop: Shop, backups: Backups) -> None:
     """Check that a restore is refused if the primary no longer has the binary logs after the last backup."""
     backups.fetched_beyond(time.time())
     with backups.nothing_fetched(shop.nodes):

@@ -18,12 +18,12 @@ WRITERS = 4
 
 @dataclass
 class Shop:
-    """The database as its application uses it. door: the node to which it connects."""
+    """The database as its application uses it. `app_node` is the node to which the application connects."""
 
     stack: Stack
     folder: Path
     nodes: tuple[str, ...] = ("db1", "db2", "db3")
-    door: str = "db1"
+    app_node: str = "db1"
     client: str = "mariadb --no-defaults --skip-ssl -BN"
 
     def __post_init__(self) -> None:
@@ -31,7 +31,7 @@ class Shop:
         self.password = cluster("secrets", "show", "database_main.shop", "-C", self.stack.folder).out.strip()
         self.ca = self.folder / "root.pem"
         self.ca.write_text(cluster("certs", "authority", "-C", self.stack.folder).out)
-        self.address = str(self.stack.workspace.inventory.host(self.door).vars["doorbell_address"])
+        self.address = str(self.stack.workspace.inventory.host(self.app_node).vars["doorbell_address"])
 
     def connect(self) -> pymysql.Connection:
         """Return a connection with autocommit."""
@@ -48,7 +48,7 @@ class Shop:
         return [set(map(int, self.stack.on(node, asked).split())) for node in self.nodes]
 
     def ledger(self, table: str) -> Ledger:
-        """Return a ledger with a table of its own."""
+        """Return a ledger, a group of writers that record their results, for a new table."""
         with closing(self.connect()) as connection:
             prepare(connection, table)
         return Ledger(
@@ -59,10 +59,11 @@ class Shop:
     def marker(self, table: str, row: str = "id") -> tuple[str, set[int]]:
         """Return a GTID position and the rows of a table at this position.
 
-        row: an SQL expression that returns a number for each row.
+        Args:
+            row: An SQL expression that identifies each row by a number.
         """
         lines = self.stack.on(
-            self.door,
+            self.app_node,
             'mariadb --no-defaults --skip-ssl -BN -e "START TRANSACTION WITH CONSISTENT SNAPSHOT; '
             "SHOW STATUS LIKE 'binlog_snapshot_%'; "
             f'SELECT {row} FROM shop.{table}"',
@@ -70,17 +71,18 @@ class Shop:
         place = dict(line.split("\t") for line in lines[:2])
         file, offset = place["Binlog_snapshot_file"], place["Binlog_snapshot_position"]
         position = self.stack.on(
-            self.door, f"mariadb --no-defaults --skip-ssl -BN -e \"SELECT BINLOG_GTID_POS('{file}', {offset})\""
+            self.app_node,
+            f"mariadb --no-defaults --skip-ssl -BN -e \"SELECT BINLOG_GTID_POS('{file}', {offset})\"",
         ).strip()
         sql = "SELECT IF(@@wsrep_on, @@wsrep_gtid_domain_id, @@gtid_domain_id)"
-        domain = self.stack.on(self.door, f"mariadb --no-defaults --skip-ssl -BN -e '{sql}'").strip()
+        domain = self.stack.on(self.app_node, f"mariadb --no-defaults --skip-ssl -BN -e '{sql}'").strip()
         shared = next(each for each in position.split(",") if each.startswith(f"{domain}-"))
         return shared, {int(line) for line in lines[2:]}
 
 
 @dataclass
 class MysqlShop(Shop):
-    """The same with MySQL."""
+    """A Shop whose database is MySQL."""
 
     client: str = "mysql --no-defaults -BN"
 
@@ -90,5 +92,5 @@ class MysqlShop(Shop):
             "FLUSH TABLES WITH READ LOCK; START TRANSACTION WITH CONSISTENT SNAPSHOT; "
             f"SELECT @@GLOBAL.gtid_executed; UNLOCK TABLES; SELECT {row} FROM shop.{table}"
         )
-        lines = self.stack.on(self.door, f'{self.client} -e "{sql}"').splitlines()
+        lines = self.stack.on(self.app_node, f'{self.client} -e "{sql}"').splitlines()
         return lines[0].replace("\\n", ""), {int(line) for line in lines[1:]}

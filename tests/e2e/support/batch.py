@@ -1,4 +1,4 @@
-"""Large transactions that run beside the ledger and make nodes lag."""
+"""Large transactions that run in addition to the test's writers, and make nodes lag."""
 
 import threading
 from collections.abc import Callable

@@ -22,7 +22,12 @@ AT_ONCE = 500  # keys that are read with one command
 
 @dataclass
 class Writers:
-    """Sixteen clients that write through one address. replicas: that must confirm a write; 0 for none."""
+    """Sixteen clients that write through one address.
+
+    Attributes:
+        replicas: Number of replicas that must confirm a write. With 0, the primary's answer is enough.
+        acknowledged: Time and key of each acknowledged write.
+    """
 
     address: str
     port: int
@@ -53,7 +58,7 @@ class Writers:
         return Connection(self.login, self.address, self.port, SECONDS)
 
     def go_on(self, number: int = 200, seconds: float = 60) -> None:
-        """Wait until this number of further writes is acknowledged."""
+        """Wait until `number` more writes are acknowledged."""
         goal = len(self.acknowledged) + number
         wait_for("writes to be acknowledged", lambda: len(self.acknowledged) >= goal, seconds)
 

@@ -47,7 +47,14 @@ class Chromium:
 
 @contextmanager
 def chromium(home: Path, bundle: Path, passphrase: str, root: str, addresses: list[str]) -> Iterator[Chromium]:
-    """Start a browser that uses a certificate for these addresses. root: PEM; home: an empty directory."""
+    """Provide a browser that presents a client certificate to `addresses`.
+
+    Args:
+        home: An empty directory for the browser's profile.
+        bundle: The PKCS #12 file with the client certificate.
+        passphrase: The passphrase of `bundle`.
+        root: The root certificate to trust, as PEM.
+    """
     if missing := [name for name in ("chromium", "certutil", "pk12util") if not shutil.which(name)]:
         pytest.fail(f"this machine has no {', '.join(missing)}: scripts/setup browser")
     store, authority, words = home / ".pki/nssdb", home / "root.pem", home / "passphrase"

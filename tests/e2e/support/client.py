@@ -50,7 +50,8 @@ class Secure:
 class Poller:
     """Requests a page every 10 ms and records the successful responses.
 
-    good: the times of successful responses in monotonic seconds.
+    Attributes:
+        good: The value of time.monotonic() at each successful response.
     """
 
     address: str
@@ -97,8 +98,11 @@ class Poller:
 class Load:
     """Clients that send requests, each over a new connection.
 
-    pause: seconds between the requests of a client. Without it, the clients use a whole processor, which slows
-    what runs at the same time. good: number of successful responses by node; bad: reasons of failures.
+    Attributes:
+        pause: Seconds between the requests of a client. Without a pause, the clients use a whole processor and
+            slow down the rest of the test.
+        good: Number of successful responses from each node.
+        bad: The reason of each failed request.
     """
 
     address: str
@@ -133,5 +137,5 @@ class Load:
             self._over.wait(self.pause)
 
     def run(self, seconds: float) -> None:
-        """Continue for some seconds."""
+        """Let the clients run for this number of seconds."""
         self._over.wait(seconds)

@@ -65,7 +65,7 @@ def start(*words: str | Path) -> "subprocess.Popen[str]":
 
 
 def kill_in(stage: str, words: Sequence[str | Path], after: float) -> bool:
-    """Run `cluster WORDS...`, kill it some seconds after a stage has started, and return whether it still ran.
+    """Run `cluster WORDS...`, kill it `after` seconds into a stage, and return whether it was still running.
 
     Fails the test if the command ends before this stage.
     """
@@ -97,15 +97,15 @@ def _read_until(process: "subprocess.Popen[str]", stage: str) -> str:
     output: list[str] = []
     while f"s  {stage}  " not in "".join(output[-1:]):
         line = process.stderr.readline()
-        assert line, f"it ended before {stage} began: {output}"
+        assert line, f"the command ended before {stage} began: {output}"
         output.append(line)
     return "".join(output)
 
 
 def wait_for(what: str, true: Callable[[], object], seconds: float, every: float = 0.1) -> float:
-    """Wait until a condition is true, and return the seconds. Fails the test after the time limit."""
+    """Wait until a condition is true, and return the seconds waited. Fails the test after `seconds`."""
     began = time.monotonic()
     while not true():
-        assert time.monotonic() - began < seconds, f"waited {seconds:g} s in vain: {what}"
+        assert time.monotonic() - began < seconds, f"timed out after {seconds:g} s while waiting for: {what}"
         time.sleep(every)
     return time.monotonic() - began

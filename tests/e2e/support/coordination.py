@@ -1,4 +1,4 @@
-"""A coordination service of a lab, with writers that prove whether it loses writes."""
+"""A coordination service of a lab, with writers that test whether it loses writes."""
 
 import itertools
 import json
@@ -23,7 +23,7 @@ PREFIXES = itertools.count(int(time.time()))  # each fault has its own keys
 
 @dataclass(frozen=True)
 class Service:
-    """A coordination service. client: the node that the writers run on."""
+    """A coordination service. `client` is the node on which the writers run."""
 
     stack: Stack
     name: str
@@ -32,7 +32,7 @@ class Service:
 
     @property
     def engine(self) -> str:
-        """Return its software."""
+        """Return the software of the service: etcd or zookeeper."""
         return str(self.stack.workspace.topology.coordination[self.name].engine)
 
     @property

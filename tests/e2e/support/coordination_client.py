@@ -65,7 +65,7 @@ class Etcd:
         self.call(connection, "kv/put", row)
 
     def rows(self) -> Iterator[str]:
-        """Yield what the first member has, without asking the others."""
+        """Yield the keys that the first member has locally, without asking the other members."""
         prefix = self.settings["prefix"]
         end = prefix[:-1] + chr(ord(prefix[-1]) + 1)
         fields = {"key": encoded(prefix), "range_end": encoded(end), "serializable": True}

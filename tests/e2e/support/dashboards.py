@@ -1,4 +1,4 @@
-"""Queries of all dashboards, sent to a running Prometheus. Each must return data, or have a reason for none."""
+"""Sends the queries of all dashboards to a running Prometheus. Only some of them may return no data."""
 
 import base64
 import json
@@ -40,7 +40,14 @@ print(json.dumps(rows))
 
 @dataclass(frozen=True)
 class Asked:
-    """A query of a panel or variable, its result (number of rows, or an error), and whether it may be empty."""
+    """A query of a panel or variable, with its result.
+
+    Attributes:
+        where: The dashboard and its panel or variable.
+        what: The PromQL expression or the metric.
+        came: The number of rows that Prometheus returned, or its error.
+        may_be_empty: Whether no rows are an acceptable result.
+    """
 
     where: str
     what: str
@@ -81,7 +88,7 @@ def ask_all(stack: Stack, node: str) -> list[Asked]:
 def counted(
     stack: Stack, node: str, queries: Sequence[str], labels: Sequence[tuple[str, str]] = ()
 ) -> list[int | str]:
-    """Return the number of rows of each query, and of series with each label, or the error."""
+    """Return the row count of each query, then the series count of each (metric, label). Errors are strings."""
     known = {"queries": queries, "labels": labels}
     words = base64.b64encode(zlib.compress(json.dumps(known).encode(), 9)).decode()
     variables = stack.workspace.inventory.host(node).vars

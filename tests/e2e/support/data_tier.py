@@ -1,4 +1,4 @@
-"""A database of a lab with a ledger, which judges the effect of faults."""
+"""A database of a lab, with test clients (a ledger) that measure the effect of faults."""
 
 import itertools
 import os
@@ -37,9 +37,15 @@ only_in_drills = pytest.mark.skipif(not DRILL, reason="make drill runs it")
 class Mode:
     """Differences between the modes of databases.
 
-    database: name in the topology; unit, client: of the server; same: a query whose result is equal on all nodes
-    without writes; elects: whether another node takes over automatically; begins: whether nodes without a majority
-    form a group again automatically; gap_seconds: limit of the median interruption of writes.
+    Attributes:
+        name: Name of the mode in the test output.
+        database: Name of the database in the topology.
+        unit: The systemd unit of the server.
+        client: The command line of its SQL client.
+        same: A query whose result is equal on all nodes once writes have stopped.
+        elects: Whether another node takes over automatically.
+        begins: Whether nodes that lost their majority form a group again automatically.
+        gap_seconds: Upper limit for the median interruption of writes.
     """
 
     name: str
@@ -108,7 +114,12 @@ MYSQL_REPLICATION = Mode(  # has its own lab: test_databases_mysql.py
 
 @dataclass
 class Database:
-    """A database of a lab. address: of its load balancers; folder: for the records of its ledgers."""
+    """A database of a lab.
+
+    Attributes:
+        address: The virtual IP of its load balancers.
+        folder: The directory for the records of its ledgers.
+    """
 
     stack: Stack
     address: str
@@ -140,7 +151,7 @@ class Database:
         return self.mode.port
 
     def verb(self, *words: str) -> Done:
-        """Run `cluster WORDS DATABASE ...`, which must succeed. `db` has a second word before the name."""
+        """Run `cluster VERB DATABASE ...`, which must succeed. A verb such as `db fence` has two words."""
         head = 2 if words[0] == "db" else 1
         named = (*words[:head], self.mode.database, *words[head:])
         done = cluster(*named, "-C", self.stack.folder, timeout=600)
@@ -158,7 +169,7 @@ class Database:
         return tuple(name for name in self.nodes if name != node)
 
     def fit(self, node: str, path: str = "/read") -> bool:
-        """Return whether the doorbell of a node reports that it accepts reads or writes."""
+        """Return whether a node's health check (doorbell) reports that it accepts reads or writes."""
         return self.peek.run(node, ["bash", "-c", self._ring(node, path)]).returncode == 0
 
     def _ring(self, node: str, path: str) -> str:
@@ -168,7 +179,7 @@ class Database:
         return f"exec 3<>/dev/tcp/{address}/9200 && {{ {asks}; }}"
 
     def asked(self, node: str, sql: str) -> str:
-        """Return the answer of a node's server, empty if there is none."""
+        """Run SQL on a node and return the output, which is empty if the server does not answer."""
         return self.peek.run(node, [*self.mode.client.split(), "-e", sql]).stdout
 
     def agreed(self) -> bool:
@@ -242,7 +253,8 @@ class Database:
     def under(self, what: str, fault: Callable[[Ledger], object], *, lagging: bool = False) -> Verdict:
         """Cause a fault while the ledger writes, wait for all nodes, and return the verdict.
 
-        lagging: whether large transactions run beside it, so that nodes lag.
+        Args:
+            lagging: Whether large transactions run at the same time, so that nodes lag.
         """
         self.ready()
         with closing(self.connect()) as connection, connection.cursor() as cursor:

@@ -1,4 +1,7 @@
-"""Faults of databases while clients write, each with its end. They work with all modes."""
+"""Faults of databases while clients write. Each fault also ends itself, and works in all modes.
+
+The writer is the database node that takes the writes.
+"""
 
 import random
 import time
@@ -12,15 +15,15 @@ from cluster_node.drill.packets import TABLE, rules
 from .command import cluster, wait_for
 from .data_tier import SEED, Database
 
-AWAY_SECONDS = 20
+AWAY_SECONDS = 20  # how long a fault lasts
 BACK_SECONDS = 60
-CATCH_UP_SECONDS = 180  # for a node that returns during writes, possibly with large transactions
-GOES_ON_SECONDS = 60
+CATCH_UP_SECONDS = 180  # time limit for a node that returns during writes, possibly with large transactions
+GOES_ON_SECONDS = 60  # time limit for writes to resume
 AT_ONCE, DRAWN = "at once", "in an order drawn from the seed"
 WRITERS_TURN = ("the writer first", "the writer last")
 ORDERS = (AT_ONCE, *WRITERS_TURN, DRAWN)
 BETWEEN_SECONDS = 8  # between the starts of two nodes
-# Copies the data directory, because it may be a mount point. An ext4 file system has lost+found.
+# Moves the data to a small tmpfs by copying, because the directory may be a mount point. lost+found imitates ext4.
 MOVE = (
     "systemctl stop {unit}; cp -a /var/lib/mysql /var/lib/mysql.big; "
     "mount -t tmpfs -o size=$(( $(du -sm /var/lib/mysql | cut -f1) + 512 ))m none /var/lib/mysql; "
@@ -34,7 +37,7 @@ MOVE_BACK = (
     "find /var/lib/mysql -mindepth 1 -delete; cp -a /var/lib/mysql.big/. /var/lib/mysql/; "
     "rm -rf /var/lib/mysql.big; systemctl start {unit}; {look}"
 )
-LOOK = "systemctl try-restart 'cluster-doorbell*' 'cluster-room*'"  # units see only older mounts
+RESTART_UNITS = "systemctl try-restart 'cluster-doorbell*' 'cluster-room*'"  # to see the new mount
 Fault = Callable[[Ledger], object]
 CUT, MEND = "nft -f - <<END\n{}\nEND", f"nft delete table inet {TABLE}"
 NO_LOGIN = {"control": "127.0.0.1", "ssh_port": 22}  # these tests use no SSH
@@ -52,7 +55,7 @@ def goes_on(database: Database, ledger: Ledger) -> None:
 
 
 def comes_back(database: Database, node: str) -> float:
-    """Wait until a node serves reads again, and return the seconds. Some modes need a rejoin by an operator."""
+    """Wait until a node serves reads again, and return the seconds waited. Some modes need `cluster rejoin`."""
     began = time.monotonic()
     if not database.mode.elects:
         wait_for(f"{node} to be taken back", lambda: rejoined(database, node), CATCH_UP_SECONDS, every=1)
@@ -63,14 +66,18 @@ def comes_back(database: Database, node: str) -> float:
 def rejoined(database: Database, node: str) -> bool:
     """Run `cluster rejoin` for a node that a failover has stopped, and return whether it replicates.
 
-    This is necessary even if the node accepts reads, because a former primary does so, too.
+    The command is needed even if the node accepts reads, because a former primary also accepts them.
     """
     done = cluster("rejoin", node, "--yes", "-C", database.stack.folder, timeout=600)
     return done.code == 0 or "already" in done.err
 
 
 def node_killed(database: Database, back: list[float]) -> Fault:
-    """Cut the power of the writer until another node has taken over. back: receives the seconds of its return."""
+    """Return a fault that cuts the writer's power until another node has taken over.
+
+    Args:
+        back: A list to which the fault appends the seconds that the old writer needed to return.
+    """
 
     def fault(ledger: Ledger) -> None:
         writer = database.writer()
@@ -99,7 +106,7 @@ def server_killed(database: Database) -> Fault:
 
 
 def powered_on(database: Database, order: str, writer: str, lost: str) -> None:
-    """Start all nodes but the lost one, in one of ORDERS, after all have failed."""
+    """Start all nodes except `lost` after all have failed. `order` is one of ORDERS."""
     nodes = [node for node in database.nodes if node != lost]
     if order == AT_ONCE:
         with ThreadPoolExecutor() as pool:  # a node may wait for the others while it boots
@@ -201,14 +208,14 @@ def small_disk(database: Database) -> Iterator[str]:
     before = database.writer()
     node, unit = database.others(before)[0], database.mode.unit
     try:
-        database.stack.on(node, MOVE.format(unit=unit, look=LOOK), 120)
+        database.stack.on(node, MOVE.format(unit=unit, look=RESTART_UNITS), 120)
         database.settle()
         database.verb("switchover", "--to", node)
         yield node
         if not database.mode.elects and database.writer() == node:
             database.verb("switchover", "--to", before)  # otherwise no node accepts writes after the restart
     finally:
-        database.stack.on(node, MOVE_BACK.format(unit=unit, look=LOOK), 120)
+        database.stack.on(node, MOVE_BACK.format(unit=unit, look=RESTART_UNITS), 120)
     comes_back(database, node)
 
 

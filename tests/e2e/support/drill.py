@@ -1,4 +1,8 @@
-"""Command line of the ledger: `python -m tests.e2e.support.drill`."""
+"""Test whether a database loses acknowledged writes: `python -m tests.e2e.support.drill`.
+
+The program writes unique rows, records the result of each write in files, and compares these records with the rows
+on the database nodes. It is the command line of `cluster_node.drill.ledger`.
+"""
 
 import argparse
 import json
@@ -15,16 +19,18 @@ from cluster_node.drill.ledger import Ledger, accounts
 from cluster_node.drill.verdict import Row, verdict
 
 EXAMPLE = """\
-Write for a minute through a virtual IP, break something meanwhile, then judge against each node:
+For example, write for a minute through a virtual IP while you cause a fault, then check the rows on each node:
 
   python -m tests.e2e.support.drill --address 10.89.60.100 --ca ca.pem --user app --password-file ./password \\
       --folder /tmp/drill --seconds 60 --node 10.89.60.21 --node 10.89.60.22 --node 10.89.60.23
 
-Judge the same account again later, without writing: the same with --seconds 0.
+To check the same records again later without writing, repeat the command with --seconds 0.
 
-The table has to be empty and the folder without an account: a run is judged alone, so take another --table and
---folder for the next one. The account needs CREATE, INSERT and SELECT on the schema, and mysql_native_password or
-(over TLS) caching_sha2_password. Exit code: 0 when the verdict is good, 1 when not, 2 when it could not be run.
+Each run that writes needs an empty table and a folder without records, so give it a new --table and --folder.
+The database user needs CREATE, INSERT and SELECT on the schema. It must log in with mysql_native_password or,
+over TLS, with caching_sha2_password.
+
+Exit code: 0 if the check passed, 1 if it failed, 2 if the test could not be run.
 """
 
 
@@ -32,26 +38,27 @@ def parser() -> argparse.ArgumentParser:
     """Return the parser of the options."""
     made = argparse.ArgumentParser(
         prog="python -m tests.e2e.support.drill",
-        description="Writes unique rows through one address, keeps account of every answer, and says as JSON "
-        "whether an acknowledged row was lost.",
+        description="Write unique rows through one address, and record the result of every write. "
+        "Then print a JSON report of whether any acknowledged row was lost.",
         epilog=EXAMPLE,
         formatter_class=argparse.RawDescriptionHelpFormatter,
     )
-    made.add_argument("--address", required=True, help="where to write: the name or IP in the certificate")
-    made.add_argument("--port", type=int, default=3306, help="its port, and that of the nodes (%(default)s)")
-    made.add_argument("--user", required=True)
-    made.add_argument("--password-file", required=True, help="its first line is the password; - for stdin")
-    made.add_argument("--schema", default="ledger", help="an existing database (%(default)s)")
-    made.add_argument("--table", default="ledger", help="created where it is missing (%(default)s)")
-    made.add_argument("--ca", type=Path, help="PEM file of the authority to trust; without it, no TLS")
-    made.add_argument("--folder", type=Path, required=True, help="for the account, one file per writer")
-    made.add_argument("--writers", type=int, default=16, help="threads that write (%(default)s)")
-    made.add_argument("--seconds", type=float, default=30.0, help="how long to write (%(default)s)")
-    made.add_argument("--pause", type=float, default=0.0, help="seconds between a writer's rows (%(default)s)")
-    made.add_argument("--seed", type=int, default=0, help="of the payloads (%(default)s)")
-    made.add_argument("--node", action="append", metavar="HOST[:PORT]", help="read and judge it; may be repeated")
-    made.add_argument("--settle", type=float, default=60.0, help="seconds a node has to answer (%(default)s)")
-    made.add_argument("--before", default="", help="statement before reading: SET SESSION wsrep_sync_wait = 1")
+    add = made.add_argument
+    add("--address", required=True, help="host to write to; with TLS, a name or IP address in its certificate")
+    add("--port", type=int, default=3306, help="port of --address, and default port of --node (%(default)s)")
+    add("--user", required=True, help="database user")
+    add("--password-file", required=True, help="file whose first line is the password, or - for standard input")
+    add("--schema", default="ledger", help="existing schema that holds the table (%(default)s)")
+    add("--table", default="ledger", help="table to write to; it is created if it is missing (%(default)s)")
+    add("--ca", type=Path, help="PEM file of the CA to trust; without this option, TLS is not used")
+    add("--folder", type=Path, required=True, help="directory for the records of the writes, one file per writer")
+    add("--writers", type=int, default=16, help="number of threads that write (%(default)s)")
+    add("--seconds", type=float, default=30.0, help="how many seconds to write (%(default)s)")
+    add("--pause", type=float, default=0.0, help="seconds that a writer waits between two rows (%(default)s)")
+    add("--seed", type=int, default=0, help="random seed for the content of the rows (%(default)s)")
+    add("--node", action="append", metavar="HOST[:PORT]", help="node whose rows are checked; can be repeated")
+    add("--settle", type=float, default=60.0, help="seconds to wait for a node to answer (%(default)s)")
+    add("--before", default="", help="SQL to run before reading, for example 'SET SESSION wsrep_sync_wait = 1'")
     return made
 
 
@@ -62,7 +69,7 @@ def password_of(path: str) -> str:
 
 
 def rows_of(node: str, options: argparse.Namespace, password: str) -> list[Row]:
-    """Return the rows of HOST[:PORT]. Retries until the time limit, then raises the last error."""
+    """Return the rows on a node, given as HOST[:PORT]. Retries until --settle ends, then raises the last error."""
     host, _, port = node.partition(":")
     deadline = time.monotonic() + options.settle
     while True:
@@ -84,14 +91,14 @@ def rows_of(node: str, options: argparse.Namespace, password: str) -> list[Row]:
 
 
 def write(options: argparse.Namespace, password: str) -> float | None:
-    """Run the writers on an empty table, and return the monotonic second of their end. Ctrl-C ends it early."""
-    door = (options.address, options.port, options.user, password, options.schema)
-    with closing(connect(*door, trusting(options.ca))) as connection:
+    """Run the writers on an empty table, and return time.monotonic() at their end. Ctrl-C stops them early."""
+    login = (options.address, options.port, options.user, password, options.schema)
+    with closing(connect(*login, trusting(options.ca))) as connection:
         prepare(connection, options.table)
     if rows_of(f"{options.address}:{options.port}", options, password):
         raise ValueError(f"table {options.table} has rows already: take another --table")
     ledger = Ledger(
-        *door,
+        *login,
         options.ca,
         options.folder,
         options.writers,

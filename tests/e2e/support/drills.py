@@ -9,7 +9,7 @@ import time
 from ..conftest import Stack
 from .command import Done, cluster, start, wait_for
 
-LEFT_SECONDS = 60  # after which nothing of a killed drill may be left
+LEFT_SECONDS = 60  # time limit for the nodes to clean up after a killed drill
 REMAINS = (
     "systemctl is-active cluster-drill | grep -v inactive; nft list tables | grep cluster_drill; "
     "ls -d /run/cluster-drill 2>/dev/null; true"

@@ -1,4 +1,4 @@
-"""Dumps under load: consistent, complete, and equal on every node after they are loaded."""
+"""Checks that dumps made under load are consistent, complete, and load equally on every node."""
 
 import gzip
 import os
@@ -17,7 +17,7 @@ SLOW = "0.01"  # megabytes per second, so that no dump finishes within a test
 AT_WORK = "pgrep -x mariadb-dump || pgrep -x mysqldump || true"
 
 
-def is_of_one_moment(shop: Shop, backups: Backups, rows: int, folder: Path) -> None:
+def check_consistent_dump(shop: Shop, backups: Backups, rows: int, folder: Path) -> None:
     """Dump during writes, compare the dump with a restore to its position, load it, and compare all nodes."""
     with shop.ledger("dumped") as ledger:
         ledger.wait_for(rows, PATIENCE)
@@ -31,14 +31,14 @@ def is_of_one_moment(shop: Shop, backups: Backups, rows: int, folder: Path) -> N
     assert stat.S_IMODE(file.stat().st_mode) == 0o600
     assert len(gzip.decompress(file.read_bytes())) == done["sql_bytes"]
     assert done["schemas"] == ["shop"]
-    assert done["node"] != shop.door, "the node that applications use was dumped"
+    assert done["node"] != shop.app_node, "the node that applications use was dumped"
     backups.verb("restore", "main", "--to", "scratch", "--at", shared(shop, done["position"]))
     there = {int(line) for line in backups.restored("SELECT id FROM shop.dumped").splitlines()}
     backups.verb("restore", "main", "--to", "scratch", "--discard")
     assert before <= there <= acknowledged | unknown
-    assert acknowledged - there, "nothing was written after the moment"
-    put_in(done["load"])
-    wait_for("it on all nodes", lambda: shop.everywhere("dumped") == [there] * len(shop.nodes), PATIENCE, every=1)
+    assert acknowledged - there, "nothing was written after the dump"
+    load_dump(done["load"])
+    wait_for("the dump to load", lambda: shop.everywhere("dumped") == [there] * len(shop.nodes), PATIENCE, every=1)
     print(
         f"{len(there)} of {len(acknowledged)} rows at {done['position']}, {done['seconds']} s from {done['node']}"
     )
@@ -49,12 +49,12 @@ def shared(shop: Shop, position: str) -> str:
     if ":" in position:
         return position
     domain = shop.stack.on(
-        shop.door, "mariadb --no-defaults --skip-ssl -BN -e 'SELECT @@wsrep_gtid_domain_id'"
+        shop.app_node, "mariadb --no-defaults --skip-ssl -BN -e 'SELECT @@wsrep_gtid_domain_id'"
     ).strip()
     return next(each for each in position.split(",") if each.startswith(f"{domain}-"))
 
 
-def put_in(line: str) -> None:
+def load_dump(line: str) -> None:
     """Run the command that `cluster backup dump` prints for loading the dump."""
     path = f"{CLUSTER.parent}:{os.environ['PATH']}"
     done = subprocess.run(
@@ -63,28 +63,30 @@ def put_in(line: str) -> None:
     assert (done.returncode, done.stderr) == (0, ""), done
 
 
-def one_table_goes_elsewhere(shop: Shop, backups: Backups, folder: Path) -> None:
+def check_table_dump(shop: Shop, backups: Backups, folder: Path) -> None:
     """Dump one table from a chosen node, and load it into another schema."""
     file = folder / "table.sql.gz"
     words = ("backup", "dump", "main", "--table", "shop.dumped", "--into", str(file), "-n", shop.nodes[1])
     done = backups.verb(*words, "-o", "json").json
     assert (done["node"], done["file"], done["tables"]) == (shop.nodes[1], str(file), ["shop.dumped"])
     admin = f"{shop.client} -e 'CREATE SCHEMA elsewhere'"
-    shop.stack.on(shop.door, admin)
+    shop.stack.on(shop.app_node, admin)
     assert "USE `shop`" in done["load"]
-    put_in(done["load"].replace("USE `shop`", "USE `elsewhere`"))
+    load_dump(done["load"].replace("USE `shop`", "USE `elsewhere`"))
     ids = f"{shop.client} -e 'SELECT id FROM {{}}.dumped ORDER BY id'"
-    assert shop.stack.on(shop.door, ids.format("elsewhere")) == shop.stack.on(shop.door, ids.format("shop"))
-    shop.stack.on(shop.door, f"{shop.client} -e 'DROP SCHEMA elsewhere'")
+    assert shop.stack.on(shop.app_node, ids.format("elsewhere")) == shop.stack.on(
+        shop.app_node, ids.format("shop")
+    )
+    shop.stack.on(shop.app_node, f"{shop.client} -e 'DROP SCHEMA elsewhere'")
     assert "already exists" in backups.verb(*words, code=2).err
 
 
-def killed_it_leaves_nothing_that_looks_good(backups: Backups, folder: Path, nodes: tuple[str, ...]) -> None:
-    """Kill a dump, and check that only a `.part` file remains and that no node continues it."""
+def check_killed_dump(backups: Backups, folder: Path, nodes: tuple[str, ...]) -> None:
+    """Kill a dump, and check that only a `.part` file remains and that no node keeps dumping."""
     backups.killed("dump", "backup", "dump", "main", "--into", str(folder), "--max-rate", SLOW, after=2.0)
     assert [path.suffix for path in folder.iterdir()] == [".part"]
     wait_for(
-        "nodes to be done with it",
+        "the nodes to stop dumping",
         lambda: not any(backups.stack.on(node, AT_WORK).strip() for node in nodes),
         PATIENCE,
         every=1,

@@ -1,4 +1,4 @@
-"""Faults of load balancers and web servers, measured by clients. They work with all engines."""
+"""Faults of load balancers and web servers, measured by clients. The faults work with all engines."""
 
 import time
 from collections.abc import Callable, Sequence

@@ -40,7 +40,7 @@ CASES: tuple[tuple[str, Series, Series], ...] = (
     ("NodeDown", {UP: 0}, {UP: 0, 'up{job="haproxy",instance="lb1"}': 1}),
     ("UnitInactive", {UNIT.format("active"): 0}, {UNIT.format("active"): 1}),
     ("UnitFailed", {UNIT.format("failed"): 1}, {UNIT.format("failed"): 1, UNIT.format("active"): 0}),
-    ("DiskFull", disk(100, 15, 9), disk(100, 15, 11)),  # five are reserved for root, as df counts
+    ("DiskFull", disk(100, 15, 9), disk(100, 15, 11)),  # like df, without root's reserve
     (
         "ClockOff",
         {'cluster_clock_offset_seconds{instance="db1"}': -0.2},
@@ -57,7 +57,7 @@ CASES: tuple[tuple[str, Series, Series], ...] = (
         {
             CERTIFICATE.format("before"): -10 * DAY,
             CERTIFICATE.format("after"): 3 * DAY,
-        },  # half of a short life remains
+        },  # a short-lived certificate with enough time left
     ),
     ("VirtualIpUnheld", {HELD.format("lb1"): 0}, {HELD.format("lb1"): 1}),
     (
@@ -136,8 +136,8 @@ STATES: tuple[tuple[Series, int | None, int], ...] = (
 )
 
 
-def looked(name: str, series: Series, *expected: tuple[str, list[dict[str, Any]]]) -> dict[str, Any]:
-    """Return a test with the expected results of expressions after a minute."""
+def promql_test(name: str, series: Series, *expected: tuple[str, list[dict[str, Any]]]) -> dict[str, Any]:
+    """Return a promtool test that expects these results of expressions after one minute."""
     return {
         "name": name,
         "interval": "15s",
@@ -151,7 +151,7 @@ def looked(name: str, series: Series, *expected: tuple[str, list[dict[str, Any]]
 def tests() -> list[dict[str, Any]]:
     """Return the tests of all cases."""
     found = [
-        looked(
+        promql_test(
             f"{name} {'is' if there else 'is not'} reported",
             series,
             (f'count(cluster:problem{{problem="{name}"}}) * 0 + 1', [{"value": 1}] if there else []),
@@ -162,7 +162,7 @@ def tests() -> list[dict[str, Any]]:
     for number, (series, node, everything) in enumerate(STATES):
         rows = [] if node is None else [{"labels": f'{NODE}{{instance="lb1"}}', "value": node}]
         found.append(
-            looked(f"state {number}", series, (NODE, rows), (ALL, [{"labels": ALL, "value": everything}]))
+            promql_test(f"state {number}", series, (NODE, rows), (ALL, [{"labels": ALL, "value": everything}]))
         )
     return found
 

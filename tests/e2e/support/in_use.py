@@ -1,13 +1,13 @@
-"""Machines with plain packages and configurations that people wrote, for `cluster adopt`.
+"""Machines with stock packages and handwritten configurations, for `cluster adopt`.
 
-Each command runs as root on a machine. NODE1, NODE2 and so on are the addresses of the machines, in their order;
-APP is that of app1, and SHARED one that machines share.
+Each command runs as root on a machine. Its placeholders are replaced first: NODE1, NODE2 and so on by the
+addresses of the machines in their order, APP by the address of app1, and SHARED by the virtual IP.
 """
 
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 
-SHARED = 100  # the last number of the address that machines share
+SHARED = 100  # the last octet of the virtual IP
 
 APP = """
 cat > /etc/nginx/sites-available/default <<'END'
@@ -137,8 +137,13 @@ BOTH = BOTH.replace("APP:3001", "NODE1:3001")
 class SetUp:
     """Machines that are in use.
 
-    packages, commands: by machine. address: that clients use, as a placeholder. units: the services that must not
-    restart, by machine. database: whether the clients write to a database.
+    Attributes:
+        packages: The packages to install, by machine.
+        commands: The shell script that configures each machine.
+        address: The placeholder of the address that clients use.
+        units: The services that must not restart, by machine.
+        releases: The Debian release of machines that do not use the default.
+        database: Whether the clients write to a database.
     """
 
     packages: Mapping[str, str]

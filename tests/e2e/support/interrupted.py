@@ -17,7 +17,10 @@ LASTS = {"switchover": 2.4, "failover": 4.2}  # seconds from the first change to
 
 
 def moment(database: Database, verb: str, point: int) -> float:
-    """Return when to kill the command, in seconds after its first change. The points cover the whole duration."""
+    """Return when to kill the command, in seconds after its first change.
+
+    The command's duration is divided into POINTS intervals. `point` selects one, and the time in it is random.
+    """
     chance = random.Random(f"{SEED} {database.mode.name} {verb} {point}").random()
     return LASTS[verb] * (point + chance) / POINTS
 
@@ -29,7 +32,7 @@ def words(database: Database, verb: str) -> tuple[str, ...]:
 
 
 def killed(database: Database, verb: str, after: float) -> str:
-    """Start a command, kill its process group after some seconds, and return whether it was still running."""
+    """Start a command, kill its process group after `after` seconds, and return "at work" or "done"."""
     return "at work" if kill_in(verb, words(database, verb), after) else "done"
 
 
@@ -60,13 +63,13 @@ def writes_go_on(ledger: Ledger, seconds: float) -> bool:
 
 
 def mended(database: Database, ledger: Ledger, verb: str, way: str) -> str:
-    """Repair the database in one way, and in the other one if that fails. Return what was done."""
+    """Repair the database with `way`, or with the other of WAYS if that fails. Return what was done."""
     order = sorted(WAYS, key=lambda each: each != way)
     for each in order:
         code = WAYS[each](database, verb).code
         if writes_go_on(ledger, GOES_ON_SECONDS / 2 if each != order[-1] else GOES_ON_SECONDS):
             return f"mended by {each} ({code})"
-    raise AssertionError(f"{verb} killed half-way: neither {' nor '.join(order)} had writes go on")
+    raise AssertionError(f"{verb} killed half-way: neither {' nor '.join(order)} made writes resume")
 
 
 def killed_and_mended(database: Database, ledger: Ledger, verb: str, point: int, way: str) -> None:

@@ -1,6 +1,6 @@
 """Newly installed Debian machines for `provider: existing`.
 
-They are containers, but not a lab of `cluster`. By hand:
+They are containers, but not a lab of `cluster`. To use them by hand:
 
     python -m tests.e2e.support.machines up trial 10.89.150.0/24 a=trixie b=bookworm    prints a topology
     python -m tests.e2e.support.machines down trial                                     removes the machines
@@ -67,7 +67,12 @@ cat > /home/USER/.ssh/authorized_keys; chown USER: /home/USER/.ssh/authorized_ke
 
 @dataclass(frozen=True)
 class Machines:
-    """Running machines. addresses: by name; key: the private key for the account `admin`."""
+    """Running machines.
+
+    Attributes:
+        addresses: The address of each machine, by name.
+        key: The private SSH key for the account `admin`.
+    """
 
     name: str
     subnet: IPv4Network
@@ -119,9 +124,12 @@ def image(engine: Engine, suite: str) -> str:
 
 
 def up(name: str, subnet: str, releases: Mapping[str, str], folder: Path, ipv6: str = "") -> Machines:
-    """Start machines. releases: Debian codename by machine; folder: receives the private key.
+    """Start machines.
 
-    ipv6: an additional subnet, in which each address ends with the same number.
+    Args:
+        releases: The Debian codename of each machine, by name.
+        folder: The directory in which the private SSH key is created.
+        ipv6: An additional IPv6 subnet. A machine's address in it ends with the last octet of its IPv4 address.
     """
     engine = Engine.detect("podman")
     images = {suite: image(engine, suite) for suite in sorted(set(releases.values()))}
@@ -161,7 +169,7 @@ def up(name: str, subnet: str, releases: Mapping[str, str], folder: Path, ipv6: 
 
 
 def at_ipv6(subnet: str, address: str) -> list[str]:
-    """Return the options for the IPv6 address of a machine: ::11 for 10.0.0.11."""
+    """Return the options for the IPv6 address of a machine, for example ::11 for 10.0.0.11."""
     return ["--ip6", subnet.replace("/64", address.rpartition(".")[2])] if subnet else []
 
 

@@ -14,9 +14,9 @@ from ..conftest import Stack
 WATCHER_MEGABYTES, NODE_MEGABYTES, NODE_PERCENT = 300, 40, 1.0  # limits
 WATCHING = ("prometheus", "prometheus-alertmanager", "prometheus-blackbox-exporter")
 WATCHED = ("prometheus-node-exporter", "prometheus-mysqld-exporter", "cluster-metrics")
-TICKS = 100  # per second, in proc(5)
-LOOKS = 10  # number of measurements of memory
-LOOK = f"""for unit in {" ".join((*WATCHING, *WATCHED))}; do
+TICKS = 100  # clock ticks per second, the unit of processor time in proc(5)
+SAMPLES = 10  # number of measurements of memory
+MEASURE = f"""for unit in {" ".join((*WATCHING, *WATCHED))}; do
 id=$(systemctl show -P MainPID $unit)
 [ "${{id:-0}}" = 0 ] || echo $unit $(cat /dev/null $(grep -l "/$unit[.]service$" /proc/[0-9]*/cgroup 2>/dev/null \
 | sed s/cgroup/smaps_rollup/) 2>/dev/null | awk '/^Pss:/ {{held += $2}} END {{print held + 0}}') \
@@ -26,7 +26,12 @@ done"""
 
 @dataclass(frozen=True)
 class Cost:
-    """Average use of a program with its child processes. megabytes: memory; percent: of a core."""
+    """Average resource use of a program with its child processes.
+
+    Attributes:
+        megabytes: Memory in use.
+        percent: Processor time, in percent of one core.
+    """
 
     node: str
     unit: str
@@ -35,17 +40,17 @@ class Cost:
 
 
 def costs(stack: Stack, nodes: Sequence[str], seconds: float) -> tuple[Cost, ...]:
-    """Return the use of all monitoring programs on these nodes, measured for some seconds."""
+    """Return the resource use of all monitoring programs on `nodes`, measured over `seconds`."""
 
     def look(node: str) -> dict[str, tuple[float, float, float]]:
-        rows, now = (line.split() for line in stack.on(node, LOOK).splitlines()), time.monotonic()
+        rows, now = (line.split() for line in stack.on(node, MEASURE).splitlines()), time.monotonic()
         return {unit: (int(memory) / 1024, sum(map(int, used)) / TICKS, now) for unit, memory, *used in rows}
 
     looks = []
     with ThreadPoolExecutor() as pool:
-        for _ in range(LOOKS):
+        for _ in range(SAMPLES):
             looks.append(dict(zip(nodes, pool.map(look, nodes), strict=True)))
-            time.sleep(seconds / LOOKS)
+            time.sleep(seconds / SAMPLES)
         looks.append(dict(zip(nodes, pool.map(look, nodes), strict=True)))
     before, after = looks[0], looks[-1]
     return tuple(

@@ -35,7 +35,7 @@ ANSWERS = "\n".join(
 
 @dataclass
 class ObjectStore:
-    """The store, and the access key of its user. stack: the lab of the store."""
+    """The S3 store and the access key of its user. `stack` is the lab that runs the store."""
 
     stack: Stack
     secret: str = field(repr=False)
@@ -43,7 +43,7 @@ class ObjectStore:
 
     @property
     def authority(self) -> str:
-        """Return the authority of its certificate (PEM)."""
+        """Return the CA certificate that signed the store's certificate, as PEM."""
         return self.stack.on(NODE, f"cat {HOME}/authority.pem")
 
     def objects(self) -> int:
@@ -70,7 +70,7 @@ class ObjectStore:
 
     @contextmanager
     def without(self, what: str) -> Iterator[None]:
-        """Hide a part of the store's data until the end. what: `objects`, or `*` for the buckets, too."""
+        """Hide data of the store during the block. `what` is `objects`, or `*` to hide the buckets as well."""
         self._at_rest(f"mkdir /srv/node/aside; mv {DISK}/{what} /srv/node/aside")
         try:
             yield
@@ -84,7 +84,7 @@ class ObjectStore:
 
 @contextmanager
 def standing(folder: Path) -> Iterator[ObjectStore]:
-    """Run a store with an empty bucket. folder: for the topology and the key of its lab."""
+    """Run a store with an empty bucket. The topology and the secret access key are kept in `folder`."""
     folder = place(folder)
     folder.mkdir(parents=True, exist_ok=True)
     (folder / "topology.yml").write_text(TOPOLOGY)
@@ -101,7 +101,7 @@ def standing(folder: Path) -> Iterator[ObjectStore]:
 
 
 def made(stack: Stack, known: Path) -> str:
-    """Return the secret access key, after installing the store if necessary. known: file for the key."""
+    """Return the secret access key from the file `known`. If that file is missing, install the store first."""
     if not known.exists():
         script = (CHECKOUT / "molecule/backup/store/make.sh").read_text()
         done = stack.lab.exec(NODE, ["sh", "-c", PREPARE], stdin=script, timeout=300)

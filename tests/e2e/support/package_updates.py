@@ -27,7 +27,7 @@ rm -rf /srv/test-updates /etc/apt/sources.list.d/test-updates.list
 
 
 def offer(version: str, *, script: str = "exit 0") -> str:
-    """Return a shell script that offers a version of both packages. script: runs when they are installed."""
+    """Return a shell script that offers a version of both packages, with `script` as their postinst."""
     packs = "\n".join(f"pack {name} {version} '{script}'" for name in (FIRST, HELD))
     return f"{ARCHIVE}{packs}\nindex\n"
 

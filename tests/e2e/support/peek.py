@@ -1,6 +1,6 @@
-"""Fast commands in nodes of a lab. The exec of the container engine takes a tenth of a second of processor time.
+"""Fast commands in lab nodes, without `podman exec`, which takes a tenth of a second of processor time.
 
-They have more rights than those of the node, so do not test its limits with them.
+These commands have more privileges than the node's own processes, so do not use them to test the node's limits.
 """
 
 import subprocess
@@ -10,7 +10,7 @@ from pathlib import Path
 from cluster_cli.lab.lab import Lab
 
 ENVIRONMENT = ("env", "-i", "HOME=/root", "LANG=C.UTF-8", "PATH=/usr/sbin:/usr/bin:/sbin:/bin")
-AWAY = 125  # as exec of the container engine returns it
+AWAY = 125  # exit code for a node that is down, as with `podman exec`
 
 
 @dataclass

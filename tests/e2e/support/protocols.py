@@ -25,7 +25,7 @@ def request(
 
 
 def websocket(address: tuple[str, int], silence: float) -> bytes:
-    """Return what a WebSocket returns after a silence."""
+    """Open a WebSocket, stay silent for `silence` seconds, send a message, and return the echo."""
     with socket.create_connection(address, timeout=SECONDS) as connection:
         words = ("GET /chat HTTP/1.1", "Host: x", "Upgrade: websocket", "Connection: Upgrade")
         connection.sendall("\r\n".join((*words, "Sec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==", "", "")).encode())
@@ -36,7 +36,11 @@ def websocket(address: tuple[str, int], silence: float) -> bytes:
 
 
 def tcp(address: tuple[str, int], silence: float, header: bytes = b"") -> bytes:
-    """Return what a TCP service returns before and after a silence. header: of the PROXY protocol."""
+    """Return the echoes of two messages that are sent `silence` seconds apart.
+
+    Args:
+        header: A header of the PROXY protocol to send first.
+    """
     with socket.create_connection(address, timeout=SECONDS) as connection:
         connection.sendall(header)
         found = b""
@@ -64,7 +68,9 @@ def grpc(
 ) -> tuple[bytes, bool]:
     """Return the message of a call over HTTP/2, and whether trailers followed it.
 
-    silence: seconds between the beginning and the end of the request; secure: whether to use TLS.
+    Args:
+        silence: Seconds between the beginning and the end of the request.
+        secure: Whether to use TLS.
     """
     fields = b"\x83\x86\x04" + bytes([len(path)]) + path.encode()
     fields += b"\x01\x01x\x00\x0ccontent-type\x10application/grpc\x00\x02te\x08trailers"
@@ -84,7 +90,7 @@ def grpc(
 
 
 def unverified(*protocols: str) -> ssl.SSLContext:
-    """Return the settings of a TLS client that accepts any certificate. protocols: for ALPN."""
+    """Return the settings of a TLS client that accepts any certificate, and offers `protocols` by ALPN."""
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
     context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
     if protocols:

@@ -8,9 +8,9 @@ from typing import NamedTuple
 
 from cluster_cli.lab.lab import Lab
 
-# Runs on the node and prints a line for each sample: "BEGAN ENDED 0|1 ADDRESS", with the address of its source or
-# "-". All nodes of a lab share the monotonic clock of the machine. It ends with its standard input, because it
-# would continue after the exec is killed.
+# Runs on the node and prints a line for each sample: "BEGAN ENDED 0|1 ADDRESS". ADDRESS is the node's replication
+# source, or "-". All nodes of a lab share the monotonic clock of the machine. The loop ends when its standard
+# input closes, because killing `podman exec` would not stop it.
 LOOP = """
 import select, sys, time, pymysql
 (QUESTION, WRITE, FOLLOWS), SOCKET = sys.argv[1:4], "/run/mysqld/mysqld.sock"
@@ -35,7 +35,7 @@ while not select.select([sys.stdin], [], [], wait)[0]:
     print(f"{began:.3f} {time.monotonic():.3f} {answer} {source}", flush=True)
     wait = max(0.0, 0.1 - (time.monotonic() - began))
 """
-LONGEST, PATIENCE = "1200", 10  # seconds: limit for a sampler whose test was killed, and for its end
+LONGEST, PATIENCE = "1200", 10  # seconds: longest life of a sampler, and how long to wait for its exit
 NONE_WAITS = (
     "NOT EXISTS (SELECT 1 FROM information_schema.processlist "
     "WHERE state LIKE 'Waiting for semi-sync ACK%' AND time > 1)"
@@ -47,19 +47,26 @@ QUESTIONS = {
     "FROM information_schema.GLOBAL_STATUS WHERE VARIABLE_NAME = 'rpl_semi_sync_master_clients'",
     "replication (mysql)": f"SELECT @@read_only = 0 AND VARIABLE_VALUE > 0 AND {NONE_WAITS} AS yes "
     "FROM performance_schema.global_status WHERE VARIABLE_NAME = 'Rpl_semi_sync_source_clients'",
-    # During a copy, the server lets only root write, until the copy replaces all data.
+    # While a node receives a copy, only root can write to it, and the copy then replaces all of its data.
     "group_replication": "SELECT @@read_only = 0 AS yes",
 }
 FOLLOWS = {"replication": "SHOW SLAVE STATUS", "replication (mysql)": "SHOW REPLICA STATUS"}
-# A server that was frozen or disconnected reports that it is writable, but its group prevents commits. So the
-# sampler writes. With replicas, it must not write, because a waiting write would make the histories differ.
+# A group member that was frozen or disconnected reports that it is writable, although it cannot commit. So the
+# sampler tries a write. In mode `replication` it must not, because a waiting write would make the nodes diverge.
 TABLE = "shop.sampler"
 WRITES = {"group_replication": f"REPLACE INTO {TABLE} VALUES (1, NOW(6))"}  # an unchanged row needs no commit
-Spans = list[tuple[float, float]]  # (begin, end) in monotonic seconds
+Spans = list[tuple[float, float]]  # (begin, end) as values of time.monotonic()
 
 
 class Sample(NamedTuple):
-    """A sample of a node: whether it accepted writes between two moments, and the address of its source or "-"."""
+    """A sample of a node.
+
+    Attributes:
+        began: time.monotonic() before the query.
+        ended: time.monotonic() after the query.
+        yes: Whether the node accepted writes.
+        follows: The address of its replication source, or "-".
+    """
 
     began: float
     ended: float
@@ -70,7 +77,8 @@ class Sample(NamedTuple):
 class Sampler:
     """Collects samples of all nodes until the end of the block. It does nothing in modes with several writers.
 
-    addresses: of the nodes, by name.
+    Args:
+        addresses: The address of each node, by name.
     """
 
     def __init__(self, lab: Lab, addresses: Mapping[str, str], mode: str) -> None:
@@ -123,8 +131,10 @@ def end(process: "subprocess.Popen[str]") -> None:
 def two_writers(samples: Mapping[str, list[Sample]], followed: Mapping[str, str] | None) -> float:
     """Return for how many seconds two nodes certainly accepted writes at the same time.
 
-    followed: addresses of the nodes by name, for modes in which a node accepts writes only with a replica
-    (semi-synchronous replication). None for other modes.
+    Args:
+        samples: The samples of each node, by name.
+        followed: The address of each node, by name, if a node accepts writes only while a replica follows it
+            (semi-synchronous replication). None in other modes.
     """
     took = {node: spans(rows, lambda row: row.yes) for node, rows in samples.items()}
     for node, address in (followed or {}).items():
@@ -141,7 +151,7 @@ def two_writers(samples: Mapping[str, list[Sample]], followed: Mapping[str, str]
 
 
 def spans(samples: list[Sample], true: Callable[[Sample], bool]) -> Spans:
-    """Return the times between samples, at most a second apart, for which a condition is true."""
+    """Return the intervals between consecutive samples that meet a condition and are at most a second apart."""
     return [
         (first.ended, second.began)
         for first, second in pairwise(samples)

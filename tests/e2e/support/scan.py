@@ -11,7 +11,7 @@ from ..conftest import Stack
 
 EVERY_TCP_PORT = range(1, 65536)
 SOME_UDP_PORTS = (53, 67, 68, 111, 123, 137, 161, 323, 500, 514, 546, 694, 1900, 5353, 5405, 8404)
-# Needs only Python. A port counts if it accepts or refuses connections, because the firewall never answers.
+# Needs only Python. A port counts as open even if it refuses the connection: the firewall drops packets silently.
 PROGRAM = """
 import errno, json, select, socket, sys, time
 target, protocol, ports = json.load(sys.stdin)
@@ -48,7 +48,7 @@ print(json.dumps(sorted(found)))
 
 @dataclass(frozen=True)
 class Scanner:
-    """Where a scan begins. node: empty for an unused address."""
+    """The source of a scan. If `node` is empty, a temporary container scans from the unused `address`."""
 
     address: IPv4Address
     node: str = ""

@@ -42,12 +42,12 @@ def create_keys(folder: Path) -> Path:
     """
     folder.mkdir(exist_ok=True)
     for name in ("alice", "bob", "carol", "stranger", "short"):
-        if not (folder / name).exists():  # they stay with a lab that stays up
+        if not (folder / name).exists():  # a lab from an earlier run still uses the old keys
             words = ["ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-C", name, "-f", str(folder / name)]
             subprocess.run(words, check=True)
     return folder
 
 
 def topology(keys: Path) -> str:
-    """Return the topology. keys: the directory with the keys of the operators."""
+    """Return the topology, with the operators' public keys from the directory `keys`."""
     return TOPOLOGY.format(**{name: (keys / f"{name}.pub").read_text().strip() for name in ("alice", "bob")})

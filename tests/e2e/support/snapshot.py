@@ -1,7 +1,7 @@
 """Snapshots of a machine, to compare before `up` and after `down`.
 
 A snapshot maps names to states: packages, files with owner, mode and digest, units, accounts, groups and the rules
-of nftables. By hand, on machines of tests/e2e/support/machines.py:
+of nftables. To use it by hand, on machines of tests/e2e/support/machines.py:
 
     python -m tests.e2e.support.snapshot take NAME-MACHINE > before.json
     python -m tests.e2e.support.snapshot compare before.json after.json
@@ -16,7 +16,7 @@ from cluster_cli.lab.engine import Engine
 
 Snapshot = Mapping[str, str]
 
-# Without logs, caches, state of systemd and the package manager, and remains of sudo and Ansible.
+# The snapshot omits logs, caches, state of systemd and the package manager, and files left by sudo and Ansible.
 PROGRAM = r"""
 import hashlib, json, os, pwd, grp, stat, subprocess
 

@@ -91,11 +91,11 @@ class Browser:
         self.certificate, self.bundle = pem, bundle
 
     def as_chromium(self, home: Path) -> AbstractContextManager[Chromium]:
-        """Return a real browser with the same certificates. home: an empty directory."""
+        """Return a real browser with this client's certificates. `home` is an empty directory for its profile."""
         return chromium(home, self.bundle, PASSPHRASE, self.root, self.addresses)
 
     def get(self, address: str = "", *, shows: bool = True) -> str:
-        """Return the text of the page. shows: whether to use the certificate."""
+        """Return the text of the page. With `shows=False`, the client presents no certificate."""
         context = ssl.create_default_context(cadata=self.root)
         if shows:
             context.load_cert_chain(self.certificate)

@@ -22,7 +22,9 @@ done 2>&1 | while read -r line; do echo "$(date +%s.%N) $line"; done"""
 class Target:
     """A database for sysbench.
 
-    node: runs sysbench; holder: a database node whose certificate is used. Any certificate of the cluster works.
+    Attributes:
+        node: The node that runs sysbench.
+        holder: A database node whose certificate sysbench borrows. Any certificate of the cluster would work.
     """
 
     stack: Stack
@@ -34,7 +36,7 @@ class Target:
     password: str
 
     def words(self) -> str:
-        """Return the command without its verb."""
+        """Return the sysbench command line without its last word, such as `run` or `prepare`."""
         return (
             f"sysbench oltp_read_write --db-driver=mysql --mysql-host={self.address} --mysql-port={self.port} "
             f"--mysql-user=shop --mysql-password={self.password} --mysql-db=shop --mysql-ssl=on --tables=2 "
@@ -46,7 +48,9 @@ class Target:
 class Bench:
     """A run of sysbench.
 
-    seconds: after the end, the transactions of each second since `began` (since 1970).
+    Attributes:
+        seconds: The number of transactions in each second since `began`. It is filled by `wait`.
+        began: The Unix time of the first result.
     """
 
     target: Target
@@ -68,7 +72,7 @@ class Bench:
             self.seconds[int(moment - self.began)] = tps
 
     def between(self, begin: float, end: float) -> list[float]:
-        """Return the transactions of each full second between two moments (since 1970)."""
+        """Return the number of transactions in each full second between two Unix times."""
         return [tps for second, tps in self.seconds.items() if begin <= self.began + second - 1 < end - 1]
 
 
@@ -89,7 +93,7 @@ def install(target: Target) -> None:
 
 @contextmanager
 def running(target: Target, seconds: int) -> Iterator[Bench]:
-    """Run transactions in four threads for some seconds, or until the end of the block."""
+    """Run transactions in four threads for `seconds`, or until the end of the block."""
     command = LOOP.format(folder=FOLDER, seconds=seconds, sysbench=target.words())
     lab = target.stack.lab
     argv = lab.engine.argv(

@@ -66,7 +66,13 @@ done
 
 @dataclass(frozen=True)
 class Measured:
-    """Requests per second, their median latency in milliseconds, and microseconds of processor time for each."""
+    """The result of one measurement.
+
+    Attributes:
+        rate: Requests per second.
+        latency: Median latency in milliseconds.
+        processor: Microseconds of processor time per request.
+    """
 
     rate: float
     latency: float
@@ -74,7 +80,7 @@ class Measured:
 
 
 def compare(stack: Stack, node: str, engine: str, port: int) -> float:
-    """Return the throughput of a port of a node as a share of that of a minimal configuration, and print both."""
+    """Return the load balancer's throughput divided by that of a minimal configuration, and print both."""
     text, command = MINIMAL[engine]
     stack.on(node, "apt-get install -qy wrk", 300)
     stack.on(node, f"cat > /run/minimal.cfg <<'END'\n{text}\nEND\nsystemd-run --collect --unit=minimal {command}")
@@ -91,7 +97,7 @@ def compare(stack: Stack, node: str, engine: str, port: int) -> float:
 
 
 def measure(stack: Stack, node: str, *targets: str) -> list[Measured]:
-    """Measure several ports of a node in turn, from the node itself. targets: each a unit and its port."""
+    """Measure each of `targets`, given as "UNIT PORT", from the node itself."""
     output = stack.on(node, f"sh /run/round {' '.join(targets)}")
     assert "Non-2xx" not in output, output
     return [measured(part) for part in output.split("Running ")[1:]]

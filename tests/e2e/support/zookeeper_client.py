@@ -1,4 +1,4 @@
-"""A client of ZooKeeper for coordination_client.py, whose text follows this one on the node."""
+"""A ZooKeeper client for coordination_client.py. The two files are concatenated and run on a node."""
 
 import socket
 import ssl
@@ -48,7 +48,7 @@ class ZooKeeper:
             data, length = b"", 4
             while len(data) < length:
                 if not (part := file.read(length - len(data))):
-                    raise ConnectionError("it ended the connection")
+                    raise ConnectionError("the server closed the connection")
                 data += part
                 if length == len(data) == 4:
                     length += struct.unpack(">i", data)[0]
@@ -67,7 +67,7 @@ class ZooKeeper:
         self.create(connection, f"{self.parent}/{number}")
 
     def rows(self) -> Iterator[str]:
-        """Yield what the first member has, without asking the others."""
+        """Yield the keys that the first member has locally, without asking the other members."""
         connection = self.connect(self.settings["addresses"][0], 10)
         try:
             answer, position = self.call(connection, CHILDREN, b"", self.parent.encode(), last=b"\0"), 4

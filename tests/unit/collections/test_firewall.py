@@ -69,7 +69,12 @@ def test_without_ssh_no_access_can_be_lost(monkeypatch: pytest.MonkeyPatch) -> N
 
 
 class Node:
-    """A node with a module. failing: the first words of commands that fail. nft: whether it is installed."""
+    """A node on which the module runs.
+
+    Attributes:
+        failing: The first words of the commands that fail.
+        nft: Whether nft is installed.
+    """
 
     check_mode = False
 
@@ -100,7 +105,7 @@ def files(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> Path:
 
 
 def test_rules_on_disk_are_restored_if_the_unit_does_not_start(files: Path) -> None:
-    """The timer restores only the loaded ones. The next boot would load the others."""
+    """The timer restores only the loaded rules. The next boot would load the new ones from disk."""
     (files / "RULES").write_text("old")
     with pytest.raises(RefusedError, match=r"systemctl start .* failed: reason"):
         firewall.persist(Node("systemctl start"))
@@ -128,7 +133,7 @@ def test_a_failed_removal_is_reported(files: Path, monkeypatch: pytest.MonkeyPat
 def test_rules_are_loaded_only_if_something_is_outdated(
     files: Path, monkeypatch: pytest.MonkeyPatch, outdated: str
 ) -> None:
-    """The diff is never empty then."""
+    """Whenever the rules are loaded, the diff is not empty."""
     texts = {"RULES": "new", "UNIT": "unit", "DROP_IN": firewall.DROP_IN_TEXT, "BOOT_LINK": "", "token": ""}
     for name, text in texts.items():
         (files / name).write_text(text)

@@ -36,12 +36,12 @@ def test_all_privileges_of_mysql_are_those_of_an_owner() -> None:
     assert (
         list(privilege_statements(ACCOUNT, whole, wanted_privileges({**READER, "rights": "owner"}), OWNER)) == []
     )
-    said = list(privilege_statements(ACCOUNT, whole, wanted_privileges(READER)))
-    assert said[-2:] == [f"REVOKE ALL PRIVILEGES ON `tenant\\_1`.* FROM {ACCOUNT}", WANTED]
+    statements = list(privilege_statements(ACCOUNT, whole, wanted_privileges(READER)))
+    assert statements[-2:] == [f"REVOKE ALL PRIVILEGES ON `tenant\\_1`.* FROM {ACCOUNT}", WANTED]
 
 
 def test_an_account_with_a_role_loses_everything_first() -> None:
-    said = list(
+    statements = list(
         privilege_statements(ACCOUNT, [USAGE, f"GRANT `admins` TO {ACCOUNT}", WANTED], wanted_privileges(READER))
     )
-    assert said == [f"REVOKE ALL PRIVILEGES, GRANT OPTION FROM {ACCOUNT}", WANTED]
+    assert statements == [f"REVOKE ALL PRIVILEGES, GRANT OPTION FROM {ACCOUNT}", WANTED]

@@ -10,7 +10,7 @@ SHOP = {"name": "shop", "passwords": ["one"], "schemas": ["shop"], "rights": "wr
 
 
 class Server:
-    """A server with these schemas and accounts. used: whether its schema `test` has tables."""
+    """A server with these schemas and accounts. `used` is whether its schema `test` has tables."""
 
     used = False
 

@@ -33,7 +33,7 @@ def test_a_stored_hash_matches_only_its_password() -> None:
 
 
 @pytest.mark.parametrize(
-    ("kept", "wanted", "said"),
+    ("kept", "wanted", "expected"),
     [
         ((b"one", b""), ["one"], []),
         ((b"one", b"two"), ["one", "two"], []),
@@ -46,9 +46,11 @@ def test_a_stored_hash_matches_only_its_password() -> None:
         ((b"old", b""), ["one", "two"], [f"{ALTER_USER} 'one'", f"{ALTER_USER} 'two' RETAIN CURRENT PASSWORD"]),
     ],
 )
-def test_passwords_are_added_and_removed(kept: tuple[bytes, bytes], wanted: list[str], said: list[str]) -> None:
+def test_passwords_are_added_and_removed(
+    kept: tuple[bytes, bytes], wanted: list[str], expected: list[str]
+) -> None:
     texts = tuple(stored(each.decode()) if each else b"" for each in kept)
-    assert list(mysql_passwords.password_statements(ACCOUNT, texts, wanted)) == said
+    assert list(mysql_passwords.password_statements(ACCOUNT, texts, wanted)) == expected
 
 
 def test_a_new_account_requires_tls() -> None:

@@ -1,4 +1,4 @@
-"""Nodes of a database with a primary carry out their plan together. Threads with prepared answers replace them."""
+"""The nodes of a replicated database carry out their plan together. Threads stand in for the nodes."""
 
 from collections.abc import Callable, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
@@ -27,7 +27,13 @@ Answer = Callable[[], dict[str, Any]]
 
 @dataclass
 class Nodes:
-    """A run of the task on all nodes. did: all steps, as "NODE: STEP"; answers: for steps that do not succeed."""
+    """A run of the task on all nodes.
+
+    Attributes:
+        states: The state of each node.
+        answers: The answers to the steps that do not succeed.
+        did: All steps that were run, as "NODE: STEP".
+    """
 
     states: Mapping[str, dict[str, Any]]
     answers: Mapping[str, Answer] = field(default_factory=dict)

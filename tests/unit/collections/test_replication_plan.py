@@ -1,4 +1,4 @@
-"""The node that takes writes, and the part of each replica."""
+"""The plan that chooses the primary, and decides what each replica does."""
 
 from dataclasses import replace
 from typing import Any
@@ -266,6 +266,6 @@ def test_the_node_with_existing_databases_becomes_the_primary() -> None:
 
 
 def test_existing_databases_are_never_replaced() -> None:
-    """The data of another server does not replace them, nor does that of the database."""
+    """Neither the data of another server nor that of the cluster's database replaces them."""
     assert "db2 and db3 have databases" in plan({"db1": BLANK, "db2": IN_USE, "db3": IN_USE}, MEMBERS).refused
     assert "db3 has databases" in plan({"db1": primary(), "db2": replica(), "db3": IN_USE}, MEMBERS).refused

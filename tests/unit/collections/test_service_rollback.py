@@ -141,7 +141,7 @@ def test_kept_files_are_private(node: Node) -> None:
         ({}, True, ""),
     ],
 )
-def test_a_group_needs_one_part(states: dict[str, str], expired: bool, expected: str) -> None:
+def test_a_backend_needs_one_working_server(states: dict[str, str], expired: bool, expected: str) -> None:
     assert service_health.lost_group({"a/1", "a/2"}, states, expired) == expected
 
 

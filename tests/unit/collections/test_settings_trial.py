@@ -21,7 +21,7 @@ def state(usage: int, *, able: bool = True) -> dict[str, Any]:
     [
         ({"db1": state(2), "db2": state(1), "db3": state(0)}, "db3"),
         ({"db1": state(1), "db2": state(0), "db3": state(0)}, "db2"),
-        ({"db1": state(1), "db2": state(0, able=False)}, ""),  # nobody could serve clients meanwhile
+        ({"db1": state(1), "db2": state(0, able=False)}, ""),  # no node could serve clients meanwhile
         ({"db1": state(0, able=False), "db2": state(0, able=False)}, ""),
         ({"db2": state(0)}, "db2"),  # cluster up -n db2
         ({}, ""),

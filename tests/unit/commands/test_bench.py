@@ -44,7 +44,7 @@ def bench(folder: Path, *words: str) -> Result:
     return CliRunner().invoke(cluster, ["bench", "-C", str(folder), *words], obj=Session())
 
 
-def test_the_list_has_reasons(folder: Path) -> None:
+def test_the_list_says_why_a_target_cannot_be_measured(folder: Path) -> None:
     rows = {row["target"]: row for row in json.loads(bench(folder, "-o", "json").output)["targets"]}
     assert {name for name, row in rows.items() if not row["impossible"]} == {
         "edge/shop",

@@ -21,12 +21,12 @@ def offered(folder: Path, *words: str) -> list[str]:
     "words", [("ssh", "-C", "{}", "d"), ("logs", "{}", "-n", "d"), ("rejoin", "-C", "{}", "d")]
 )
 def test_names_of_nodes_are_offered(tmp_path: Path, words: tuple[str, ...]) -> None:
-    """For an argument and for an option, with the cluster in either place."""
+    """Nodes are completed for an argument and for an option, wherever the cluster is named."""
     assert offered(tmp_path, *(word.format(tmp_path) for word in words)) == ["db1", "db2"]
 
 
 def test_names_of_databases_are_offered(tmp_path: Path) -> None:
-    """For a verb with a database."""
+    """Databases are completed for a command that takes one."""
     assert offered(tmp_path, "switchover", "-C", str(tmp_path), "") == ["main"]
 
 
@@ -36,5 +36,5 @@ def test_a_broken_topology_offers_nothing(tmp_path: Path) -> None:
 
 
 def test_verbs_are_offered_for_help(tmp_path: Path) -> None:
-    """For `cluster help`."""
+    """Commands are completed after `cluster help`."""
     assert offered(tmp_path, "help", "ver") == ["verify", "version"]

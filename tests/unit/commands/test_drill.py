@@ -34,7 +34,7 @@ def drill(folder: Path, *words: str) -> Result:
     return CliRunner().invoke(cluster, ["drill", "-C", str(folder), *words], obj=Session())
 
 
-def test_the_list_has_reasons(folder: Path) -> None:
+def test_the_list_says_why_a_drill_cannot_run(folder: Path) -> None:
     rows = {row["drill"]: row for row in json.loads(drill(folder, "-o", "json").output)["drills"]}
     assert "without power" in rows["database/main/all-nodes-killed"]["needs_force"]
     assert "share the clock" in rows["database/main/clock-wrong"]["impossible"]

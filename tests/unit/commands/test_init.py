@@ -32,7 +32,7 @@ def topology(tmp_path: Path) -> Path:
 
 @contextmanager
 def full_disk() -> Iterator[None]:
-    """Let every file end after 60 bytes."""
+    """Limit the size of every written file to 60 bytes."""
     soft, hard = resource.getrlimit(resource.RLIMIT_FSIZE)
     resource.setrlimit(resource.RLIMIT_FSIZE, (60, hard))
     try:

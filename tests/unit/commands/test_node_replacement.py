@@ -69,7 +69,7 @@ def test_a_dry_run_changes_nothing(tmp_path: Path, turns: list[str]) -> None:
         (["web1", "--address", "10.89.44.14"], MACHINES, "web1 cannot be replaced"),
     ],
 )
-def test_what_is_not_possible_is_refused(
+def test_impossible_replacements_are_refused(
     tmp_path: Path, turns: list[str], words: list[str], text: str, why: str
 ) -> None:
     assert why in str(replace(tmp_path, *words, text=text).exception)

@@ -147,7 +147,7 @@ def test_an_interruption_is_no_failure(
 def test_a_failed_node_gets_no_requests_while_others_change(
     cluster: Cluster, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """Its record also survives that another node cannot be changed."""
+    """The record of the failed node is kept even if another node then cannot be changed."""
     workspace = Workspace.open(cluster.options.cluster)
     progress.begin(workspace, "web1")
     take_turns([cluster.turn("web2")], cluster.options, Timeline())

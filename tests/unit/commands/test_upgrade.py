@@ -117,7 +117,7 @@ def test_only_nodes_without_a_database_can_return_to_the_old_release(tmp_path: P
         (["-n", "web9"], 'there is no node "web9"'),
     ],
 )
-def test_what_is_not_possible_is_refused(tmp_path: Path, words: list[str], why: str) -> None:
+def test_impossible_upgrades_are_refused(tmp_path: Path, words: list[str], why: str) -> None:
     assert why in str(upgrade(tmp_path, *words, text=TEXT).exception)
 
 
@@ -136,7 +136,7 @@ def test_a_machine_gets_all_updates_before_a_new_release(tmp_path: Path, monkeyp
 def test_an_interrupted_release_upgrade_is_completed_first(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """The node itself knows it, because its files already name the new release."""
+    """The node records the incomplete upgrade, because its files already name the new release."""
     systems = {"web1": System("trixie", [OTHER], upgrading="trixie")}
     monkeypatch.setattr(
         packages,

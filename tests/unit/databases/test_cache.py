@@ -10,7 +10,7 @@ from cluster_cli.topology.caches import Cache
 
 
 def refusal(monkeypatch: pytest.MonkeyPatch, to: str | None, **states: str | None) -> str:
-    """Return the error of a switchover. states: by node."""
+    """Return the error of a switchover while the nodes have `states`."""
     primary = next((node for node, state in states.items() if state == "primary"), None)
     document: dict[str, Any] = {
         "primary": primary,

@@ -48,7 +48,12 @@ REPLICA = answer_of(follows="db1", io="Yes", sql="Yes")
 
 @dataclass
 class FakeDatabase:
-    """A database whose nodes give these answers. reached: pairs (node, other node whose server it reaches)."""
+    """A database with prepared answers.
+
+    Attributes:
+        answers: The answer of each node.
+        reached: Pairs of a node and another node whose server it can reach.
+    """
 
     answers: dict[str, str | None]
     path: Path = Path("topology.yml")

@@ -186,7 +186,7 @@ def test_every_page_is_found_from_the_readme() -> None:
     assert [name(path) for path in PAGES if path not in found] == []
 
 
-def test_nothing_of_our_machines_is_shown() -> None:
+def test_docs_contain_no_local_paths() -> None:
     for path in PAGES:
         assert not re.findall(r"/root/|/work/|/tmp/", path.read_text(encoding="utf-8")), name(path)
     for path in DOCS.rglob("*.svg"):

@@ -44,7 +44,11 @@ END = re.compile(rf"up of tutorial: done in {TIME}, ")
 
 
 def written(*, mended: bool) -> str:
-    """Return the topology without three nodes. mended: whether their other uses are removed, too."""
+    """Return the tutorial's topology without three of its nodes.
+
+    Args:
+        mended: Whether the references to these nodes are removed, too.
+    """
     text = templates.text("lab", "tutorial")
     for node in ("web3", "ops1", "ops2"):
         text = text.replace(f"  {node}: {{}}\n", "")
@@ -133,7 +137,7 @@ def test_addresses_after_up(topology: Topology, inventory: Inventory) -> None:
 
 
 def status(topology: Topology, inventory: Inventory, moment: str, away: str = "", why: str = "") -> list[str]:
-    """Return the screen of `cluster status`. away: an unreachable node, and its error."""
+    """Return the output of `cluster status`, in which the node `away` is unreachable with the error `why`."""
     hosts = inventory.hosts
     holder = next(name for name in ("lb1", "lb2") if name != away)
     servers = {name: {"up": True} for name in ("web1", "web2")}

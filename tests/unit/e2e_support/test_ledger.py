@@ -1,4 +1,7 @@
-"""The ledger: its verdict finds planted faults, and its writers never report an unknown outcome as certain."""
+"""The test writers of a drill (the ledger), and the comparison of their records with the rows (the verdict).
+
+The verdict finds planted faults, and the writers never report an unknown outcome as certain.
+"""
 
 import socket
 import threading
@@ -45,7 +48,7 @@ ATTEMPTS = st.dictionaries(
 ).map(lambda found: [Record(kind, number(*pair), moment) for pair, (kind, moment) in found.items()])
 
 
-def test_a_whole_database_is_good() -> None:
+def test_a_complete_database_passes() -> None:
     found = verdict(oks(), everywhere(oks()))
     assert found.good
     assert (found.acknowledged, found.summary, found.differences, found.order) == (10, "good", (), ())
@@ -82,7 +85,7 @@ def test_a_refused_row_that_is_there_is_a_phantom() -> None:
     assert verdict(records, everywhere(records)).phantom == {node: (number(0, 9),) for node in NODES}
 
 
-def test_an_unknown_row_may_be_there_or_not_but_everywhere_alike() -> None:
+def test_an_unknown_row_must_be_on_all_nodes_or_none() -> None:
     records = [*oks(), Record("unknown", number(0, 9), 2.0)]
     assert verdict(records, everywhere(oks())).good
     assert verdict(records, everywhere(records)).good
@@ -151,7 +154,7 @@ def test_the_gap_is_the_longest_silence(records: list[Record], ended: float | No
         ([], 0),
     ],
 )
-def test_how_often_a_client_had_to_try_again_is_counted(kinds: list[list[str]], most: int) -> None:
+def test_retries_of_a_client_are_counted(kinds: list[list[str]], most: int) -> None:
     tried = [
         Record(kind, number(writer, sequence), sequence)
         for writer, outcomes in enumerate(kinds)
@@ -160,7 +163,7 @@ def test_how_often_a_client_had_to_try_again_is_counted(kinds: list[list[str]], 
     assert failures_in_a_row(tried) == most
 
 
-def test_without_an_acknowledgement_nothing_is_good() -> None:
+def test_a_run_without_an_acknowledged_write_fails() -> None:
     assert verdict([], {"a": []}).summary == "nothing was acknowledged"
     assert not verdict(at(1.0, kind="refused"), {"a": []}).good
 
@@ -171,7 +174,7 @@ def test_without_a_node_there_is_no_verdict() -> None:
 
 
 @given(ATTEMPTS)
-def test_a_database_that_keeps_its_word_is_never_accused(records: list[Record]) -> None:
+def test_a_correct_database_always_passes(records: list[Record]) -> None:
     kept = [each for each in records if each.kind == "ok" or (each.kind == "unknown" and each.number % 2)]
     found = verdict(records, everywhere(kept))
     assert found.summary in ("good", "nothing was acknowledged")
@@ -224,7 +227,7 @@ def test_errors_before_a_commit_are_refusals(code: int) -> None:
     ],
     ids=repr,
 )
-def test_a_doubt_is_unknown(error: Exception) -> None:
+def test_ambiguous_errors_count_as_unknown(error: Exception) -> None:
     assert kind_of(error) == "unknown"
 
 
@@ -284,17 +287,17 @@ def test_a_table_has_a_plain_name(name: str) -> None:
         named(name)
 
 
-def test_an_account_is_read_back_without_a_torn_line() -> None:
+def test_records_are_read_back_without_an_incomplete_line() -> None:
     text = "ok 7 1.500000\nunknown 8 2.0 OperationalError (2013, 'Lost')\nrefused 9 3.0 x\nok 1"
     assert parsed(text) == [Record("ok", 7, 1.5), Record("unknown", 8, 2.0), Record("refused", 9, 3.0)]
 
 
-Door = Callable[..., Ledger]
+LedgerFactory = Callable[..., Ledger]
 
 
 @pytest.fixture
-def door(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Door:
-    """Return a ledger that gets these connections one after the other, and is then refused."""
+def make_ledger(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> LedgerFactory:
+    """Return a factory of ledgers that get the given connections in turn, and are refused afterwards."""
 
     def made(*servers: Server, **options: Any) -> Ledger:
         waiting = list(servers)
@@ -305,9 +308,9 @@ def door(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Door:
     return made
 
 
-def test_every_attempt_has_an_id_of_its_own_and_is_on_record(door: Door) -> None:
+def test_every_attempt_has_a_unique_id_and_is_recorded(make_ledger: LedgerFactory) -> None:
     servers = [Server(1, 1, OSError("cut")), Server(pymysql.OperationalError(1047, "wsrep")), Server(), Server()]
-    with door(*servers, writers=2) as writing:
+    with make_ledger(*servers, writers=2) as writing:
         writing.wait_for(20, 10)
     sent = [each for server in servers for each in server.seen]
     records = writing.records()
@@ -319,33 +322,37 @@ def test_every_attempt_has_an_id_of_its_own_and_is_on_record(door: Door) -> None
     assert {each // SPAN for each in sent} == {1, 2}
 
 
-def test_an_ok_is_on_disk_before_the_next_row_is_sent(door: Door, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_an_ok_is_on_disk_before_the_next_row_is_sent(
+    make_ledger: LedgerFactory, monkeypatch: pytest.MonkeyPatch
+) -> None:
     server, synced = Server(), []
     monkeypatch.setattr(ledger.os, "fsync", lambda _: synced.append(len(server.seen)))
-    with door(server) as writing:
+    with make_ledger(server) as writing:
         writing.wait_for(5, 10)
     assert synced == list(range(1, len(server.seen) + 1))
 
 
-def test_waiting_is_bounded_and_says_what_failed(door: Door) -> None:
-    with door() as writing, pytest.raises(TimeoutError, match="0 of 1 rows .* nobody listens"):
+def test_waiting_is_bounded_and_says_what_failed(make_ledger: LedgerFactory) -> None:
+    with make_ledger() as writing, pytest.raises(TimeoutError, match="0 of 1 rows .* nobody listens"):
         writing.wait_for(1, 0.1)
     assert {each.kind for each in writing.records()} == {"refused"}
 
 
-def test_a_used_folder_is_not_used_again(door: Door) -> None:
-    with door(Server()) as writing:
+def test_a_used_folder_is_not_used_again(make_ledger: LedgerFactory) -> None:
+    with make_ledger(Server()) as writing:
         writing.wait_for(1, 10)
     with pytest.raises(FileExistsError):
-        door(Server()).start()
+        make_ledger(Server()).start()
 
 
-def test_an_error_of_the_record_file_is_raised(door: Door, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_an_error_of_the_record_file_is_raised(
+    make_ledger: LedgerFactory, monkeypatch: pytest.MonkeyPatch
+) -> None:
     def full(_: int) -> None:
         raise OSError("disk full")
 
     monkeypatch.setattr(ledger.os, "fsync", full)
-    writing = door(Server())
+    writing = make_ledger(Server())
     writing.start()
     with pytest.raises(TimeoutError, match="disk full"):
         writing.wait_for(1, 0.5)
@@ -366,9 +373,11 @@ class Slow(Server):
         return super().execute(statement, values)
 
 
-def test_a_writer_that_does_not_end_is_an_error(door: Door, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_writer_that_does_not_end_is_an_error(
+    make_ledger: LedgerFactory, monkeypatch: pytest.MonkeyPatch
+) -> None:
     slow = Slow()
-    writing = door(slow)
+    writing = make_ledger(slow)
     writing.start()
     assert slow.asked.wait(10)
     monkeypatch.setattr(ledger, "JOIN_SECONDS", 0.05)
@@ -381,8 +390,8 @@ def test_a_writer_that_does_not_end_is_an_error(door: Door, monkeypatch: pytest.
     assert [each.kind for each in writing.records()] == ["ok"]
 
 
-def test_the_password_is_not_shown(door: Door) -> None:
-    assert "hush" not in repr(door())
+def test_the_password_is_not_shown(make_ledger: LedgerFactory) -> None:
+    assert "hush" not in repr(make_ledger())
 
 
 def test_the_drill_takes_the_password_from_a_file_and_says_what_failed(

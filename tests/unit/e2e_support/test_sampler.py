@@ -10,9 +10,9 @@ from tests.e2e.support.sampler import LOOP, Sample, Spans, two_writers, union
 AT = {"db1": "a1", "db2": "a2", "db3": "a3"}
 
 
-def rows(*told: tuple[float, bool, str]) -> list[Sample]:
+def rows(*values: tuple[float, bool, str]) -> list[Sample]:
     """Return samples of ten milliseconds each."""
-    return [Sample(moment, moment + 0.01, yes, follows) for moment, yes, follows in told]
+    return [Sample(moment, moment + 0.01, yes, follows) for moment, yes, follows in values]
 
 
 def steadily(begin: float, end: float, *, yes: bool, follows: str = "-") -> list[Sample]:
@@ -20,7 +20,7 @@ def steadily(begin: float, end: float, *, yes: bool, follows: str = "-") -> list
     return rows(*((begin + i / 10, yes, follows) for i in range(round((end - begin) * 10))))
 
 
-def test_one_after_the_other_is_one_at_a_time() -> None:
+def test_consecutive_writers_do_not_overlap() -> None:
     samples = {"db1": steadily(0, 3, yes=True), "db2": steadily(3, 6, yes=True)}
     assert two_writers(samples, None) == 0
 
@@ -30,7 +30,7 @@ def test_two_at_once_are_found() -> None:
     assert two_writers(samples, None) == pytest.approx(0.9, abs=0.2)
 
 
-def test_an_answer_that_came_late_counts_from_then() -> None:
+def test_a_slow_sample_counts_only_from_its_end() -> None:
     late = [Sample(2.5, 3.4, True, "-"), *steadily(3.5, 5, yes=True)]
     assert two_writers({"db1": steadily(0, 3.4, yes=True), "db2": late}, None) == 0
 
@@ -59,6 +59,6 @@ def test_a_sampler_runs_until_its_input_ends() -> None:
     argv = [sys.executable, "-c", LOOP, "SELECT 1 AS yes", "", ""]
     pipes = {"stdin": subprocess.PIPE, "stdout": subprocess.PIPE}
     with subprocess.Popen(argv, text=True, **pipes) as process:  # type: ignore[call-overload]
-        told = [process.stdout.readline().split()[2:] for _ in range(3)]
+        values = [process.stdout.readline().split()[2:] for _ in range(3)]
         process.communicate(timeout=10)
-    assert (told, process.returncode) == ([["0", "-"]] * 3, 0), "no server is here"
+    assert (values, process.returncode) == ([["0", "-"]] * 3, 0), "no server is here"

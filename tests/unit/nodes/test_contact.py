@@ -53,7 +53,7 @@ def test_keys_are_pinned_by_address_and_port_and_replaced(workspace: Workspace) 
     assert known.read_text().splitlines() == [f"10.0.0.1 {KEY}", f"[10.0.0.2]:2222 {other}"]
 
 
-def test_the_authority_stands_beside_the_pinned_keys(workspace: Workspace) -> None:
+def test_the_authority_is_stored_in_addition_to_pinned_keys(workspace: Workspace) -> None:
     contact.pin_given_keys(workspace, {"a": (KEY,)})
     contact.trust_authority(workspace, [KEY])
     contact.trust_authority(workspace, [KEY])

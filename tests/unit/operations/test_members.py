@@ -85,7 +85,7 @@ def test_the_primary_of_a_cache_keeps_the_replicas_that_it_needs() -> None:
     assert found == "cache sessions refuses writes, because it has too few replicas without s2"
 
 
-def test_clients_notice_what_moves_or_ends() -> None:
+def test_effects_and_losses_are_listed_for_each_node() -> None:
     document = status_document(TOPOLOGY)
     found = {node: [*effects(TOPOLOGY, document, node), *losses(TOPOLOGY, node)] for node in TOPOLOGY.nodes}
     assert {node: texts for node, texts in found.items() if texts} == {

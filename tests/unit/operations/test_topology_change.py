@@ -38,7 +38,7 @@ def removal(folder: Path, text: str, node: str) -> Changed:
 
 
 def test_nodes_of_a_lab_keep_their_automatic_addresses(tmp_path: Path) -> None:
-    """Without it, the lab would assign the address of the removed node to the next one."""
+    """Otherwise, the lab would assign the address of the removed node to the next one."""
     changed = removal(tmp_path, LAB, "a")
     assert changed.difference.splitlines()[2:] == [
         "@@ -5,3 +5,2 @@",

@@ -14,13 +14,13 @@ def failed(stage: str) -> Converged:
     return Converged(failures=(TaskEnded(stage, stage, "Install", "mon1", "failed", 1.0, "there is none"),))
 
 
-def test_nothing_comes_after_a_stage_that_stands_apart() -> None:
+def test_separate_stages_are_last() -> None:
     """Ansible skips nodes with failures, so later stages would be incomplete there."""
     names = [stage.name for stage in STAGES]
     assert set(names[-len(MAY_FAIL) :]) == MAY_FAIL
 
 
-def test_a_failure_apart_fails_the_run_and_stops_nothing() -> None:
+def test_a_failed_separate_stage_fails_the_run_and_stops_nothing() -> None:
     outcome = Outcome(failed("grafana"))
     assert (outcome.code, outcome.converged.failed) == (Exit.FAILED, True)
     assert (outcome.converged.stopped, outcome.done) == (False, True)

@@ -33,7 +33,9 @@ DATABASE = "  data{shop}: {{nodes: [db{shop}-1, db{shop}-2, db{shop}-3], through
 def fleet(count: int, step: int = 1, each: int = 100) -> str:
     """Return the text of a topology of `count` nodes.
 
-    step: distance between the addresses of two nodes. each: nodes for each shop, half of them web servers.
+    Args:
+        step: The distance between the addresses of two nodes.
+        each: The number of nodes per shop. Half of them are web servers.
     """
     web = {shop: [f"web{shop}-{number}" for number in range(each // 2)] for shop in range(max(1, count // each))}
     nodes = ["ops1", "ops2", "ops3"]

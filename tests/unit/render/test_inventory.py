@@ -179,7 +179,7 @@ def may_run(text: str, node: str) -> set[str]:
 
 
 def test_services_that_may_continue_on_removed_nodes() -> None:
-    """The first load balancers of a cluster, and another engine, because all nodes would lose the old one."""
+    """Services keep running if their section was removed or their engine changed: all nodes would lose them."""
     web = "web: {shop: {nodes: [web1]}}\n"
     assert may_run(LAB + NODES + EDGE + web, "lb1") == {"keepalived", "haproxy", "nginx"}
     assert may_run(LAB + NODES + EDGE + web, "web1") == {"nginx", "apache2"}

@@ -41,8 +41,8 @@ def test_roles_get_the_variables_that_were_rendered(tmp_path: Path, source: str)
         found = variables.get_vars(host=known.get_host(name))
         templar, wanted = Templar(DataLoader(), found), inventory.host(name).vars
         assert f"{LISTS}[" in str(found["firewall_rules"])
-        told = {key: templar.template(found[key]) for key in wanted}
-        assert json.dumps(told, sort_keys=True) == json.dumps(wanted, sort_keys=True)
+        templated = {key: templar.template(found[key]) for key in wanted}
+        assert json.dumps(templated, sort_keys=True) == json.dumps(wanted, sort_keys=True)
 
 
 def test_common_values_are_stored_once() -> None:

@@ -25,7 +25,7 @@ playbooks:
 FOUND = all_stages(TOPOLOGY, Path("/shop/topology.yml"))
 
 
-def test_they_run_where_the_topology_says() -> None:
+def test_playbooks_run_where_the_topology_says() -> None:
     names = [stage.name for stage in FOUND]
     assert names[names.index("users") :][:4] == ["users", "web", "app", "more"]
     assert names[-1] == "last"
@@ -34,14 +34,14 @@ def test_they_run_where_the_topology_says() -> None:
     assert (files["app"], files["users"]) == ("/shop/ansible/app.yml", "/opt/users.yml")
 
 
-def test_only_chosen_nodes_have_them() -> None:
+def test_playbooks_run_only_on_their_nodes() -> None:
     inventory = with_playbooks(render(TOPOLOGY, ACCESS), TOPOLOGY)
     assert [host.name for host in inventory.group("app")] == ["web1"]
     assert [host.name for host in inventory.group("users")] == ["web1", "web2"]
     assert "app" not in inventory.groups()  # Ansible does not see these roles
 
 
-def test_one_can_be_selected() -> None:
+def test_a_playbook_can_be_selected() -> None:
     assert [stage.name for stage in selected_stages({"web"}, ["app"], FOUND)] == ["app"]
     with pytest.raises(ClusterError, match='there is no stage "apps"'):
         selected_stages({"web"}, ["apps"], FOUND)

@@ -58,7 +58,7 @@ def test_two_plays_of_one_stage_are_one_stage() -> None:
     assert [type(event).__name__ for event in seen] == ["StageStarted", "StageEnded"]
 
 
-def test_failures_are_kept_with_the_modules_own_words() -> None:
+def test_failures_keep_the_message_of_the_module() -> None:
     _, translator = translated(play("Set up web servers"), result("failed", res={"msg": "no space left"}))
     assert [(task.node, task.message) for task in translator.failures] == [("web1", "no space left")]
 
@@ -75,7 +75,7 @@ def test_rescued_failures_are_not_among_the_failed_hosts() -> None:
     assert failed_hosts({"failures": {"a": 1}, "dark": {"b": 1}, "rescued": {"c": 1}}) == {"a", "b"}
 
 
-def test_messages_are_words_not_dumps() -> None:
+def test_messages_are_plain_text_and_not_json() -> None:
     assert message_of({"msg": "non-zero return code", "stderr": "bad flag", "stdout": ""}) == (
         "non-zero return code\nbad flag"
     )
@@ -92,7 +92,7 @@ def test_diffs_are_unified() -> None:
     assert text.splitlines() == ["--- /a", "+++ /a", "@@ -1 +1 @@", "-x", "+y"]
 
 
-def test_names() -> None:
+def test_task_and_stage_names_are_parsed() -> None:
     assert plain_task("web : Install nginx") == "Install nginx"
     assert stage_of("Something else") is None
 

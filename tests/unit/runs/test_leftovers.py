@@ -74,7 +74,7 @@ def test_no_process_is_left_after_sigterm(begun: Begun) -> None:
     assert until(lambda: not begun.left())
 
 
-def test_the_next_run_sweeps(begun: Begun, tmp_path: Path) -> None:
+def test_the_next_run_ends_remaining_processes(begun: Begun, tmp_path: Path) -> None:
     """If the supervisor was killed, too, the next holder of the lock ends the remaining processes."""
     os.kill(int(begun.pid_file.read_text()), signal.SIGKILL)
     os.kill(begun.parent.pid, signal.SIGKILL)

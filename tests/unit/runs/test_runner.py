@@ -17,7 +17,7 @@ def test_its_output_is_kept_without_secrets_for_its_owner(tmp_path: Path) -> Non
     assert path.stat().st_mode & 0o777 == 0o600
 
 
-def test_without_debug_only_the_last_words_are_kept(tmp_path: Path) -> None:
+def test_without_debug_only_the_end_of_the_output_is_kept(tmp_path: Path) -> None:
     with Output(None, Redactor({"db": [SECRET]})) as words:
         assert words.last() == "Ansible ended without a message"
         words({"stdout": "something went by"})

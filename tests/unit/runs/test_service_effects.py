@@ -40,7 +40,7 @@ def test_a_service_follows_its_files(path: str, action: str | None) -> None:
     assert expected(elsewhere) == elsewhere
 
 
-def test_effects_have_words() -> None:
+def test_each_effect_has_its_own_text() -> None:
     """Changed and stopped services have different texts."""
     result = event(SERVICE, True, HAPROXY, action="reload")["event_data"]["res"]
     assert effect(SERVICE, result) == "reload haproxy"

@@ -42,7 +42,7 @@ def test_ctrl_c_stops_after_the_task_and_twice_at_once(fitted: tuple[brake.Brake
 
 
 @pytest.mark.parametrize("number", [signal.SIGTERM, signal.SIGHUP])
-def test_other_signals_give_the_task_some_seconds(
+def test_other_signals_give_the_task_a_time_limit(
     fitted: tuple[brake.Brake, list[str]], number: int, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """SIGTERM and SIGHUP are not repeated, so the task has a time limit."""

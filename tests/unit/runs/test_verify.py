@@ -28,7 +28,7 @@ def test_a_passed_check_can_have_a_note() -> None:
     assert reason(report(outcome="passed", user_properties=[("node", "db1")])) == ""
 
 
-def test_one_without_any_stays_the_object_it_was() -> None:
+def test_a_report_without_secrets_is_unchanged() -> None:
     crash = SimpleNamespace(reprcrash=SimpleNamespace(message="assert 1 == 2"))
     failed = report(longrepr=crash)
     without_secrets(failed, Redactor({"db": [SECRET]}))

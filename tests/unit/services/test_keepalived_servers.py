@@ -26,7 +26,7 @@ SERVES, EMPTY, SILENT = 200, 503, 0  # answers of a load balancer
         ("BACKUP", SILENT, [SERVES], True, True),  # another check detects this
     ],
 )
-def test_a_node_without_a_server_gives_way(
+def test_a_node_without_a_working_server_yields_the_virtual_ip(
     tmp_path: Path, state: str, own: int, others: list[int], may_take: bool, may_keep: bool
 ) -> None:
     (tmp_path / "edge-vip1").write_text(f"{state}\n")

@@ -10,7 +10,7 @@ from cluster_cli.topology import schema, templates
 from tests.paths import ROOT
 
 
-def test_names() -> None:
+def test_the_names_of_the_templates() -> None:
     assert templates.names() == ["full", "lab", "web"]
 
 

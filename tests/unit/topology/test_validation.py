@@ -97,7 +97,7 @@ def test_an_invalid_decisive_part_leaves_no_topology() -> None:
     assert salvage({"name": "shop", "provider": "pod", "nodes": {"a": {}}}).topology is None
 
 
-def test_without() -> None:
+def test_without_removes_a_path_from_a_tree() -> None:
     tree = {"a": [{"b": 1, "c": 2}], "d": 3}
     assert without(tree, ("a", 0, "b")) == {"a": [{"c": 2}], "d": 3}
     assert without(tree, ("d",)) == {"a": [{"b": 1, "c": 2}]}

@@ -22,7 +22,7 @@ def entry(name: str) -> SimpleNamespace:
 
 @pytest.fixture(autouse=True)
 def machine(monkeypatch: pytest.MonkeyPatch) -> None:
-    """The program was killed before alice joined the group; it has created bob, and not carol."""
+    """The program created bob but not carol, and was killed before it added alice to the group."""
     monkeypatch.setattr(accounts.grp, "getgrnam", lambda _: SimpleNamespace(gr_mem=["bob", "gone"]))
     monkeypatch.setattr(accounts.pwd, "getpwall", lambda: [entry(name) for name in ACCOUNTS])
     monkeypatch.setattr(accounts.pwd, "getpwnam", entry)

@@ -10,7 +10,7 @@ from cluster_node.backup.streams import HashedReader
 
 
 class FakeRepository:
-    """kept_snapshots: what the policy keeps; None for all."""
+    """A repository in memory. `kept_snapshots` is what the retention policy keeps; None keeps everything."""
 
     def __init__(self) -> None:
         self.rows: list[dict[str, Any]] = []

@@ -117,7 +117,7 @@ def test_binlogs_stay_for_the_period_of_restores() -> None:
 
 
 def test_next_fetch_continues_after_weeks_without_writes() -> None:
-    """Also if an old copy stays: nodes no longer have the changes after it."""
+    """This holds even if an old backup is kept, whose later changes the nodes no longer have."""
     quiet = [replace(FULL, id=f"f{at}", at=float(at), position="1-1-350") for at in (400, 500, 600)]
     expired = expendable([*ALL, *quiet], "main", {"f1", "f600"}, since=550.0)
     kept = [each for each in [*ALL, *quiet] if each not in expired]
@@ -133,7 +133,7 @@ def test_other_databases_are_not_affected() -> None:
     assert {"f1", "i1", "i2"} <= set(ids(expired))
 
 
-def test_first_copy_of_the_period_stays() -> None:
+def test_first_copy_of_the_restore_period_is_kept() -> None:
     """The policy keeps the last copy of a day, but moments before it need the first one."""
     later = replace(FULL, id="f2", at=400.0, position="1-2-400")
     expired = expendable([*ALL, later], "main", {"f2"}, since=150.0)
@@ -141,7 +141,7 @@ def test_first_copy_of_the_period_stays() -> None:
 
 
 def test_last_full_copy_stays() -> None:
-    """Also if it is older than the period of restores, and the policy keeps none."""
+    """The backup stays even if it is older than the restore period, and the policy keeps none."""
     later = replace(FULL, id="f2", at=400.0, position="1-2-400")
     expired = expendable([*ALL, later], "main", (), since=900.0)
     assert "f1" in ids(expired)
@@ -156,7 +156,7 @@ BOTH = [*ALL, MARK, FRESH, *AFTER]
 
 
 def test_binlogs_belong_to_one_history() -> None:
-    """The same sequence numbers belong to different transactions."""
+    """In another history, the same sequence numbers belong to different transactions."""
     assert ids(binlogs_after(BOTH, "main", "1-1-100", history="")) == ["b150", "b200", "b250", "b300", "b350"]
     assert ids(binlogs_after(BOTH, "main", "1-2-140")) == ["c200", "c260"]
     assert fetched_position(BOTH, "main") == "1-2-260"

@@ -27,7 +27,12 @@ def archive(text: str) -> bytes:
 
 
 def provide(monkeypatch: pytest.MonkeyPatch, given: dict[str, bytes | str], **later: bytes) -> None:
-    """Replace the nodes by ones that send these bytes or fail. later: their answers to the next request."""
+    """Replace the nodes with fakes.
+
+    Args:
+        given: By node, the bytes that it sends, or a string with which it fails.
+        later: By node, the bytes that it sends at the next request after a failure.
+    """
 
     class Source:
         def __init__(self, known: dict[str, Any], node: dict[str, str]) -> None:

@@ -118,7 +118,7 @@ def test_fetch_from_a_new_database_reports_the_end_of_the_earlier_data(
 def test_latest_state_is_unclear_after_a_replacement(
     repository: FakeRepository, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """Until the earlier data expires."""
+    """The state stays unclear until the backups of the lost database expire."""
     earlier(repository)
     answer(monkeypatch, "1-11-20")
     monkeypatch.setattr(restore, "fetch_for", lambda *_: None)

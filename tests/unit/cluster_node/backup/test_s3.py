@@ -41,7 +41,7 @@ class Answers(BaseHTTPRequestHandler):
     def answer(self) -> None:
         self.rfile.read(int(self.headers.get("Content-Length", 0)))
         self.asked.append((self.command, self.path, self.headers["Authorization"]))
-        status, code, more = self.said[self.command]
+        status, code, more = self.responses[self.command]
         body = f"<Error><Code>{code}</Code><Message>So it is.</Message>{more}</Error>".encode() if code else b""
         self.send_response_only(status)
         self.send_header("Date", self.date or format_datetime(datetime.now(UTC), usegmt=True))
@@ -72,7 +72,7 @@ def certificate(folder: Path) -> Path:
 @pytest.fixture
 def store(tmp_path: Path) -> Iterator[tuple[s3.Bucket, type[Answers]]]:
     """Run a bucket, and return the class that answers its requests."""
-    handler = type("Handler", (Answers,), {"said": {"GET": (404, "NoSuchKey", "")}, "asked": []})
+    handler = type("Handler", (Answers,), {"responses": {"GET": (404, "NoSuchKey", "")}, "asked": []})
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
     context.load_cert_chain(certificate(tmp_path))
     with HTTPServer(("127.0.0.1", 0), handler) as server:
@@ -103,7 +103,7 @@ def error_of(bucket: s3.Bucket, verb: str = "has_repository") -> str:
 def test_repository_has_a_config(store: tuple[s3.Bucket, type[Answers]]) -> None:
     bucket, handler = store
     assert bucket.has_repository() is False
-    handler.said = {"GET": (200, "", ""), "PUT": (200, "", "")}
+    handler.responses = {"GET": (200, "", ""), "PUT": (200, "", "")}
     assert bucket.has_repository() is True
     for _ in range(2):
         bucket.check_writable()
@@ -135,7 +135,7 @@ def test_refusals_are_explained(
     store: tuple[s3.Bucket, type[Answers]], verb: str, status: int, code: str, more: str, words: str
 ) -> None:
     bucket, handler = store
-    handler.said = {"GET": (status, code, more), "PUT": (status, code, more)}
+    handler.responses = {"GET": (status, code, more), "PUT": (status, code, more)}
     error = error_of(bucket, verb)
     assert error.startswith(words)
     assert not code or error.endswith(f"({code}: So it is.)")
@@ -147,13 +147,13 @@ def test_wrong_clock_is_reported(store: tuple[s3.Bucket, type[Answers]], minutes
     bucket, handler = store
     handler.date = format_datetime(datetime.now(UTC) + timedelta(minutes=minutes), usegmt=True)
     for code in ("RequestTimeTooSkewed", "AccessDenied"):  # some stores return no more than that
-        handler.said = {"GET": (403, code, "")}
+        handler.responses = {"GET": (403, code, "")}
         assert error_of(bucket).startswith(f"the clock of this node is {words} the store's")
 
 
 def test_region_of_the_store_is_used(store: tuple[s3.Bucket, type[Answers]], tmp_path: Path) -> None:
     bucket, handler = store
-    handler.said = {"GET": (400, "AuthorizationHeaderMalformed", "<Region>eu-central-1</Region>")}
+    handler.responses = {"GET": (400, "AuthorizationHeaderMalformed", "<Region>eu-central-1</Region>")}
     assert "is in another region, eu-central-1" in error_of(bucket)
     assert [each.split("/")[2] for _, _, each in handler.asked] == ["us-east-1", "eu-central-1"]
     handler.asked.clear()
@@ -195,7 +195,7 @@ def test_bucket_in_the_host_name(store: tuple[s3.Bucket, type[Answers]], tmp_pat
 
 
 def test_signature_depends_on_time_body_and_region() -> None:
-    """molecule/backup checks that a store accepts it."""
+    """molecule/backup checks that a real store accepts the signature."""
     headers = signed_headers("PUT", "store:9000", "/b/probe", b"x", KEYS, "eu-central-1", 1_369_353_600)
     assert headers["x-amz-date"] == "20130524T000000Z"
     assert headers["x-amz-content-sha256"] == hashlib.sha256(b"x").hexdigest()
@@ -227,17 +227,17 @@ def test_restic_does_not_start_without_the_store(
     store: tuple[s3.Bucket, type[Answers]], tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     found, handler = store
-    handler.said = {"GET": (200, "", ""), "PUT": (413, "EntityTooLarge", "")}
+    handler.responses = {"GET": (200, "", ""), "PUT": (413, "EntityTooLarge", "")}
     monkeypatch.setattr(repository, "REPOSITORY_ID", str(tmp_path / "repository"))
     monkeypatch.setattr(repository.subprocess, "Popen", lambda *_, **__: pytest.fail("restic was begun"))
     settings = {"store": "s3:x", "s3": found.s3, "key": "k", "compression": "auto", "cluster": "shop"}
     keeper = repository.Repository({**settings, "store": f"s3:{found.s3['endpoint']}/backups/shop/bak2"})
     with pytest.raises(RefusedError, match="backups is full"):
         keeper.put(Backup("f1", "main", "full", 1.0, "db1"), [b"rows"], "r1")
-    handler.said = {"GET": (403, "InvalidAccessKeyId", "")}
+    handler.responses = {"GET": (403, "InvalidAccessKeyId", "")}
     with pytest.raises(RefusedError, match="does not know the access key id"):
         keeper.snapshots()
-    handler.said = {"GET": (404, "NoSuchKey", "")}
+    handler.responses = {"GET": (404, "NoSuchKey", "")}
     with pytest.raises(RefusedError, match="there is no repository at s3:.*/bak2: cluster up creates it"):
         keeper.snapshots()
     (tmp_path / "repository").write_text("an id")
@@ -248,7 +248,7 @@ def test_restic_does_not_start_without_the_store(
 
 def test_store_is_asked_once(store: tuple[s3.Bucket, type[Answers]], monkeypatch: pytest.MonkeyPatch) -> None:
     found, handler = store
-    handler.said = {"GET": (200, "", "")}
+    handler.responses = {"GET": (200, "", "")}
     begun = SimpleNamespace(communicate=lambda: (b"[]", b""), returncode=0)
     monkeypatch.setattr(repository.subprocess, "Popen", lambda *_, **__: begun)
     url = f"s3:{found.s3['endpoint']}/backups/shop/bak2"

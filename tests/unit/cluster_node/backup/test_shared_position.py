@@ -30,7 +30,7 @@ def test_last_transaction_with_a_seqno() -> None:
 
 
 def test_id_of_a_transaction() -> None:
-    """After this one, a server of 10.11 printed `Recovered position: e17933a0-...:18`."""
+    """After this transaction, a server of 10.11 printed `Recovered position: e17933a0-...:18`."""
     assert galera.xid(GROUP, 18, "166240495-173650443-15") == (
         "X'5753524550586966e17933a0eb6111f188daabb6e70128161200000000000000efa0e8090bb2590a0f00000000000000','',1"
     )
@@ -75,7 +75,7 @@ def test_replicas_can_use_every_position() -> None:
 def test_position_is_stored_and_checked(
     monkeypatch: pytest.MonkeyPatch, wanted: int, found: int, statements: int
 ) -> None:
-    """For a copy at 12: with binary logs until 31, without binary logs, and if the server did not store it."""
+    """The backup is at position 12. The cases: binary logs up to 31, no binary logs, and no stored position."""
     executed: list[str] = []
     answers = iter([(GROUP, 12), (GROUP, found)])
     monkeypatch.setattr(galera, "position", lambda _: next(answers))
@@ -121,7 +121,7 @@ def test_copy_of_an_earlier_history_is_refused() -> None:
 
 @pytest.mark.parametrize("found", [("other", 19), (GROUP, 18)])
 def test_first_position_of_a_new_group(monkeypatch: pytest.MonkeyPatch, found: tuple[str, int]) -> None:
-    """Its seqno is higher than that of the previous group."""
+    """The new group's seqno is higher than that of the previous group."""
     executed: list[str] = []
     answers = iter([("old", 18), (GROUP, 19), ("old", 18), found])
     monkeypatch.setattr(galera, "position", lambda _: next(answers))

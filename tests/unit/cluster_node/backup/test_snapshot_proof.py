@@ -17,7 +17,7 @@ SNAPSHOTS = {"name": "sessions", "nodes": [{"name": "c1", "address": "a"}], "pro
 
 @pytest.fixture
 def copy(repository: FakeRepository, monkeypatch: pytest.MonkeyPatch) -> Backup:
-    """Return the only copy in the repository. Its data cannot be unpacked, and is not."""
+    """Return the only backup in the repository. Its data is fake, so unpacking is skipped."""
     made = Backup("sessions-1", "", FILES, 1.0, "c1", files="sessions")
     repository.commit(repository.put(made, [b"data"], "run"))
     monkeypatch.setattr(snapshot_proof, "unpack", lambda *_: 4)
@@ -25,7 +25,7 @@ def copy(repository: FakeRepository, monkeypatch: pytest.MonkeyPatch) -> Backup:
 
 
 def prove(repository: FakeRepository, monkeypatch: pytest.MonkeyPatch, answer: Any) -> dict[str, Any]:
-    """Test the snapshot. answer: of the program; an error if it fails."""
+    """Run the restore test. `answer` is what the service's program returns, or the error that it raises."""
 
     def run(program: str, step: str, _folder: str) -> str:
         assert (program, step) == ("redis.snapshots", "prove")

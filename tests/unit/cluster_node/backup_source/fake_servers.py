@@ -33,7 +33,7 @@ class Server:
 
 
 class MariaDB(Server):
-    """logs: {name: (position at its start, [GTIDs in it])}."""
+    """A MariaDB server. `logs` maps each binary log to its start position and the GTIDs in it."""
 
     def __init__(self, position: str, logs: dict[str, tuple[str, list[str]]]) -> None:
         super().__init__()
@@ -47,7 +47,12 @@ class MariaDB(Server):
 
 
 class MySQL(Server):
-    """logs: {name: GTIDs of earlier logs}. purged: GTIDs that are in no log."""
+    """A MySQL server.
+
+    Attributes:
+        logs: For each binary log, the GTIDs of all earlier logs.
+        purged: The GTIDs that are in no log.
+    """
 
     def __init__(self, executed: str, purged: str, logs: dict[str, str]) -> None:
         super().__init__()

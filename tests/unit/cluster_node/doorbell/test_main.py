@@ -1,4 +1,4 @@
-"""Doorbell: whether a node of a database accepts reads and writes."""
+"""The health check of a database node (doorbell) reports whether the node accepts reads and writes."""
 
 import pytest
 

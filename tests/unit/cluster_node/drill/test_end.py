@@ -49,10 +49,10 @@ def test_only_a_refusal_says_that_a_fault_is_impossible(
         raise OSError("no space left")
 
     monkeypatch.setattr(sys, "argv", ["program", "begin"])
-    for begin, said in ((refuse, "refused: umount failed: busy\n"), (fail, "no space left\n")):
+    for begin, expected in ((refuse, "refused: umount failed: busy\n"), (fail, "no space left\n")):
         monkeypatch.setitem(fault.FAULTS, "stop", fault.Fault(begin, refuse))
         assert fault.main() == 1
-        assert capsys.readouterr().err == said
+        assert capsys.readouterr().err == expected
 
 
 def test_a_file_that_stays_replaced_is_an_error(monkeypatch: pytest.MonkeyPatch) -> None:

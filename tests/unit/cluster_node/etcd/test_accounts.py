@@ -12,7 +12,7 @@ KEYS = {"key": encoded("/shop/"), "range_end": encoded(end_of("/shop/"))}
 
 
 class Cluster:
-    """A cluster with one account. perm: the permissions of its role."""
+    """An etcd cluster with one account, whose role has the permissions `perm`."""
 
     token, settings = "token", {"password": "root's"}
 

@@ -24,7 +24,7 @@ class Server:
         return {"kvs": page, "more": len(left) > len(page)} if page else {}
 
 
-def test_it_covers_all_pages(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_the_digest_covers_all_pages(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(contents, "PAGE", 2)
     found = contents.digest(Server(a="1", ab="2", b="3", c="4", d="5"), 7)  # type: ignore[arg-type]
     assert found[0] == 5

@@ -11,7 +11,7 @@ LOG: list[str] = []
 
 
 class Member:
-    """A member, which leads at first if it is n1."""
+    """A member of etcd. n1 is the first leader."""
 
     leader, down = "n1", ""
 
@@ -68,7 +68,7 @@ def test_only_the_leader_acts(monkeypatch: pytest.MonkeyPatch) -> None:
     assert on("n2", monkeypatch) == []
 
 
-def test_no_second_member_is_missing(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_defragmentation_needs_all_other_members(monkeypatch: pytest.MonkeyPatch) -> None:
     Member.down = "n3"
     with pytest.raises(defragment.RefusedError, match="n3"):
         on("n1", monkeypatch)

@@ -12,7 +12,7 @@ UNHEALTHY, NO_ANSWER = 14, -1
 
 
 class Cluster:
-    """A cluster of n1, n2 and n3. refused: how often it refuses to remove a member, by name."""
+    """A cluster of n1, n2 and n3. `refused` counts, by member, how often its removal is refused."""
 
     settings = SETTINGS
 

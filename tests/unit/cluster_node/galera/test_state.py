@@ -23,7 +23,12 @@ GROUP = "6f1b6f9a-8f0c-5f6f-9a53-0a4a52f0c0de"
 
 
 def position(monkeypatch: pytest.MonkeyPatch, folder: Path, saved: str, output: str) -> tuple[str, int]:
-    """Return the position of a stopped server. saved: its state file. output: of the server reading its data."""
+    """Return the position of a stopped server.
+
+    Args:
+        saved: The content of its state file.
+        output: What the server prints when it recovers the position from its data.
+    """
     (folder / "grastate.dat").write_text(saved)
     monkeypatch.setattr(state, "STATE_FILE", str(folder / "grastate.dat"))
     monkeypatch.setattr(state, "COPY_MARK", str(folder / "sst_in_progress"))

@@ -10,7 +10,7 @@ from cluster_node.glusterfs.settings import Settings, Share
 from cluster_node.glusterfs.volumes import Volume
 
 
-def test_a_copy_is_not_written_beside_its_disk(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
+def test_no_copy_is_created_on_an_unmounted_disk(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
     settings = Settings("a", ["a"], [Share("uploads", f"{tmp_path}/uploads", ["a"], False, {})])
     monkeypatch.setattr(disks, "mount_points", lambda: [f"{tmp_path}/uploads", f"{tmp_path}/up"])
     with pytest.raises(RefusedError, match="uploads is in /etc/fstab and not mounted"):
@@ -25,7 +25,7 @@ def test_a_copy_is_not_written_beside_its_disk(monkeypatch: pytest.MonkeyPatch, 
 def test_a_node_does_not_use_the_old_files_of_its_former_copy(
     monkeypatch: pytest.MonkeyPatch, tmp_path: Path, nodes: tuple[str, ...], *, kept: bool
 ) -> None:
-    """nodes: with a copy, according to another node."""
+    """`nodes` are the nodes that have a copy, according to another node."""
     share = Share("uploads", f"{tmp_path}/uploads", ["a", "b"], False, {})
     Path(share.brick).mkdir(parents=True)
     monkeypatch.setattr(disks, "mount_points", list)
@@ -45,7 +45,7 @@ def test_a_node_does_not_use_the_old_files_of_its_former_copy(
 def test_an_empty_copy_that_does_not_run_is_lost(
     monkeypatch: pytest.MonkeyPatch, tmp_path: Path, *, known: bool, up: bool, lost: bool
 ) -> None:
-    """Its move failed half-way. known: whether it belongs to the share."""
+    """The move of the copy failed half-way. `known` is whether the copy belongs to the share."""
     share = Share("uploads", str(tmp_path), ["a", "b"], False, {})
     Path(share.brick, ".glusterfs").mkdir(parents=True)
     monkeypatch.setattr(disks, "has_data", lambda _: known)

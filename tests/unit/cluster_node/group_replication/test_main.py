@@ -15,7 +15,7 @@ STUCK = ({"Id": 7, "Time": 12, "State": WAITING},)
 
 
 class Server:
-    """A server with these members and variables. executed: the statements that change something."""
+    """A server with these members and variables. `executed` records the statements that change something."""
 
     def __init__(
         self, group: Any, *, starting: int = 0, offline: int = 0, account: Any = ACCOUNT, sessions: Any = ()
@@ -46,7 +46,7 @@ class Server:
 
 
 def run(monkeypatch: pytest.MonkeyPatch, server: Server, others: str, commits: StuckCommits) -> str:
-    """Check a server once. others: why no other member is in a working group; "" if one is."""
+    """Check a server once. `others` is why no other member is in a working group, or "" if one is."""
     for module in (main, membership):
         monkeypatch.setattr(module, "connect", lambda *_: server)
         monkeypatch.setattr(module, "find_group", lambda *_: others)

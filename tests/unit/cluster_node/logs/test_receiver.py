@@ -70,7 +70,7 @@ def test_the_receiver_ends_if_rsyslog_ends(monkeypatch: pytest.MonkeyPatch) -> N
 
 
 def test_an_rsyslog_that_could_not_bind_is_restarted(monkeypatch: pytest.MonkeyPatch) -> None:
-    """It runs without its port, so the nodes would fill their queues, and no alert would fire."""
+    """Such an rsyslog runs without its port, so the nodes would fill their queues, and no alert would fire."""
     process, notifications = rsyslog.Rsyslog("x.conf"), []
     starts: list[int] = []
 

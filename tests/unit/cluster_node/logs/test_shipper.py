@@ -234,7 +234,7 @@ def test_a_closed_connection_is_opened_again(folder: Folder, tmp_path: Path) -> 
         folder.write(2)
         shipper.turns(1)
     assert stored(tmp_path, "loki") == [1, 2]
-    assert shipper.said == []
+    assert shipper.messages == []
 
 
 @pytest.mark.parametrize(
@@ -295,12 +295,12 @@ class Shipper:
             "authorization": "",
         }
         settings |= changed
-        self.said: list[str] = []
+        self.messages: list[str] = []
         protocol = KINDS[kind]
         reached = endpoint.Endpoint(settings, "secret", protocol.headers(settings))
         self.progress = Progress(str(state))
         self.shipping = shipping.Shipping(
-            settings, reached, protocol, folder.stored, self.progress, self.said.append
+            settings, reached, protocol, folder.stored, self.progress, self.messages.append
         )
         self.shipping.begin()
 
@@ -382,7 +382,7 @@ def test_an_outage_is_reported_and_loses_no_lines(kind: str, folder: Folder, tmp
     until = shipper.progress.until
     assert [shipper.shipping.send_batch() for _ in range(7)] == [1, 2, 4, 8, 15, 30, 30]
     message = "there (http://127.0.0.1:1): nothing listens there; the logs are kept and sent later"
-    assert shipper.said == [message]
+    assert shipper.messages == [message]
     assert shipper.progress.status()["error"] == "nothing listens there"
     assert shipper.progress.until == until
     folder.rotate("20260201")
@@ -419,7 +419,7 @@ def test_a_permanently_refused_record_is_skipped_and_reported(folder: Folder, tm
         shipper.turns()
     assert stored(tmp_path, "elasticsearch") == [2]
     assert shipper.progress.refused == 1
-    assert "there: it refused 1 records permanently: failed to parse" in shipper.said
+    assert "there: it refused 1 records permanently: failed to parse" in shipper.messages
 
 
 @pytest.mark.parametrize(("alone", "refused"), [(False, 0), (True, 1)])

@@ -19,6 +19,6 @@ from cluster_node.mariadb import rollback
 def test_exit_codes_of_a_successful_rollback(
     monkeypatch: pytest.MonkeyPatch, code: int, log: str, error: str
 ) -> None:
-    """MariaDB 11.8 ends a successful one with code 1, too."""
+    """MariaDB 11.8 also ends a successful rollback with exit code 1."""
     monkeypatch.setattr(subprocess, "run", lambda words, **_: subprocess.CompletedProcess(words, code, "", log))
     assert rollback.roll_back("/copy") == error

@@ -140,7 +140,7 @@ def test_metrics_of_a_database_state(state: dict[str, str], expected: dict[str, 
     assert dict(databases.values(state)) == expected
 
 
-class Door(http.server.BaseHTTPRequestHandler):
+class HealthCheck(http.server.BaseHTTPRequestHandler):
     """A doorbell that returns the state of a server, which accepts no reads."""
 
     def do_GET(self) -> None:
@@ -153,7 +153,7 @@ class Door(http.server.BaseHTTPRequestHandler):
 
 
 def test_the_health_check_of_a_database_is_read() -> None:
-    server = http.server.ThreadingHTTPServer(("127.0.0.1", 0), Door)
+    server = http.server.ThreadingHTTPServer(("127.0.0.1", 0), HealthCheck)
     threading.Thread(target=server.serve_forever, daemon=True).start()
     address = {"address": "127.0.0.1", "port": server.server_port}
     try:
@@ -218,7 +218,7 @@ def test_changed_files_are_reported_by_name(tmp_path: Path, monkeypatch: pytest.
 
 
 def test_files_are_checked_after_a_run_and_periodically(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    record, metrics_file = tmp_path / "files.json", tmp_path / "told"
+    record, metrics_file = tmp_path / "files.json", tmp_path / "output"
     checks: list[str] = []
     monkeypatch.setattr(
         managed_files, "rows", lambda path: checks.append(path) or [("files_changed", {}, len(checks))]
@@ -243,7 +243,7 @@ def test_files_are_checked_after_a_run_and_periodically(tmp_path: Path, monkeypa
 def test_certificates_are_read_after_a_change_and_periodically(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    folder, metrics_file, asked = tmp_path / "certificates", tmp_path / "told", []
+    folder, metrics_file, asked = tmp_path / "certificates", tmp_path / "output", []
     monkeypatch.setattr(
         certificates, "output", lambda *words, **_: asked.append(words[4:]) or f"web {len(asked)} 9\n"
     )

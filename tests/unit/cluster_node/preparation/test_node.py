@@ -112,7 +112,7 @@ WRITTEN = {
     ],
 )  # fmt: skip
 def test_unneeded_units_are_found(monkeypatch: pytest.MonkeyPatch, wanted: list[str], ended: list[str]) -> None:
-    """Not among them: needed units, those that cluster has not set up (nginx), and database servers."""
+    """The result omits needed units, units that cluster has not set up (nginx), and database servers."""
     run = {
         *ended,
         "haproxy",

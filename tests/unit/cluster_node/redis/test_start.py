@@ -18,7 +18,11 @@ from tests.unit.cluster_node.redis.test_state_files import C1, C2, C3, NODES, SE
 def chosen(
     monkeypatch: pytest.MonkeyPatch, folder: Path, named: list[str], *, synced: bool, log: bool = True
 ) -> str:
-    """Return the lines of c1 after its start. named: the primary that the Sentinels report, one after another."""
+    """Return the configuration lines of c1 after its start.
+
+    Args:
+        named: The primary that the Sentinels report at each successive query.
+    """
     found = Settings("s", "redis", C1, 6379, NODES, NODES, str(folder), "", "", False, "", "cluster", [])
     (folder / "server.conf").write_text("dir /data\nappendonly yes\n")
     if log:

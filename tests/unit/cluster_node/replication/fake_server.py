@@ -14,8 +14,11 @@ NO_ERRORS = {"Last_IO_Errno": 0, "Last_SQL_Errno": 0, "Last_IO_Error": "", "Last
 class Server:
     """A replica.
 
-    position: returned by all queries for one value. received: the position up to which it received changes; if
-    there are several, one for each query of the state. executed: all statements that change something.
+    Attributes:
+        position: The result of every query for a single value.
+        received: The position up to which it received changes. Several values are returned one per query of the
+            state.
+        executed: All statements that changed something.
     """
 
     def __init__(

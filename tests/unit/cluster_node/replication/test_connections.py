@@ -20,7 +20,7 @@ ROWS = (
 
 
 class Primary(Server):
-    """A primary with connections. reconnect: whether they return after they were ended."""
+    """A primary with connections. `reconnect` is whether the clients come back after they were disconnected."""
 
     def __init__(self, *, reconnect: bool) -> None:
         super().__init__()

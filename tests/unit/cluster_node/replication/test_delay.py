@@ -46,7 +46,7 @@ def test_a_delayed_replica_is_healthy_before_it_applied_everything(
 @pytest.mark.parametrize(
     ("seconds", "includes", "hurries"), [(3600, [False, True], 1), (3600, [True, True], 0), (0, [True], 0)]
 )
-def test_only_a_late_replica_ends_its_delay(
+def test_catching_up_skips_the_delay_only_if_the_replica_is_behind(
     node: Node, monkeypatch: pytest.MonkeyPatch, engine: str, seconds: int, includes: list[bool], hurries: int
 ) -> None:
     calls, kind, left = list[str](), type(ENGINES[engine]), list(includes)

@@ -10,7 +10,7 @@ PATH, UNIT = "/srv/uploads", "srv-uploads.mount"
 
 
 class Node:
-    """A node with one share. reachable: whether a server of the share answers."""
+    """A node with one share. `reachable` is whether a server of the share answers."""
 
     def __init__(self) -> None:
         self.mounted, self.reachable = True, True

@@ -31,7 +31,7 @@ def test_only_the_share_itself_can_be_mounted_there(monkeypatch: pytest.MonkeyPa
     assert look.problem("/srv/b", "mail").startswith("/srv/b is already the mount point of /dev/sdb1 (")
 
 
-def test_units_of_other_shares_are_left_over(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
+def test_mount_units_of_removed_shares_are_found(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
     monkeypatch.setattr(look, "UNITS", str(tmp_path))
     (tmp_path / "srv-a.mount").write_text(f"{look.MARK}\n[Mount]\nWhere=/srv/a\n")
     (tmp_path / "srv-b.mount").write_text(f"{look.MARK}\n[Mount]\nWhere=/srv/b\n")

@@ -38,7 +38,7 @@ def test_an_alias_of_a_unit_is_ignored(tmp_path: Path) -> None:
 def stop_units(
     folder: Path, state: dict[str, Any], systemctl: str
 ) -> tuple[subprocess.CompletedProcess[str], str]:
-    """Run the program as the role does. Return its result and the calls of systemctl, which is shell code here."""
+    """Run the program with a fake systemctl, and return its result and the calls of systemctl."""
     program, tools, log = folder / "replication", folder / "bin", folder / "log"
     program.write_text(f"print('''{json.dumps(state)}''')")
     tools.mkdir()

@@ -11,7 +11,7 @@ from cluster_node.standby import receive
 
 
 class Source:
-    """A node that sends a copy in chunks. made: changes of its report."""
+    """A node that sends a copy in chunks. `made` overrides fields of its report about the copy."""
 
     name = "db2"
 

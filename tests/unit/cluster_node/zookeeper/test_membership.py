@@ -11,7 +11,7 @@ SETTINGS = {"node": "n4", "addresses": {"n2": "10.0.0.2", "n3": "10.0.0.3", "n4"
 
 
 class Cluster:
-    """An ensemble. refusals: codes of the errors before it accepts a change."""
+    """An ensemble. `refusals` are the error codes that it returns before it accepts a change."""
 
     def __init__(self, *numbers: int) -> None:
         self.members = {number: f"10.0.0.{number}" for number in numbers}

@@ -18,7 +18,7 @@ HEADINGS: dict[str, Any] = {
 
 
 def document(second: int, *problems: str) -> dict[str, Any]:
-    """Return the status of a cluster without nodes, at a second."""
+    """Return the status of a cluster without nodes, with `second` as the second of its timestamp."""
     at = f"2026-11-28T10:00:{second:02d}+00:00"
     parts = {"cluster": "shop", "at": at, "problems": list(problems), "healthy": not problems, "nodes": {}}
     return {**HEADINGS, **parts}

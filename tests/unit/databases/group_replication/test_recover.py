@@ -22,7 +22,7 @@ ALL = dict.fromkeys(UUIDS, True)
 
 
 def answer_of(node: str, states: dict[str, str], has: str = f"{GROUP}:1-9", **more: Any) -> str:
-    """Return the answer of a node. states: of all members in its view, as STATE or STATE/ROLE."""
+    """Return the answer of a node that sees each member in `states`, given as STATE or STATE/ROLE."""
     rows = [("uuid", UUIDS[node]), ("read_only", more.get("read_only", 0)), ("offline", more.get("offline", 0))]
     for name, state in states.items():
         word, _, role = state.partition("/")
@@ -82,7 +82,12 @@ def test_the_lag_of_a_replica_is_shown() -> None:
 
 @dataclass
 class FakeDatabase:
-    """A database whose nodes give these answers; None for no answer. stat: statistics of its load balancers."""
+    """A database with prepared answers.
+
+    Attributes:
+        answers: The answer of each node, or None if it does not answer.
+        stat: The statistics of the load balancers.
+    """
 
     answers: dict[str, str | None]
     stat: str = ""
@@ -180,6 +185,6 @@ def test_a_fence_needs_all_nodes() -> None:
 
 
 def test_a_dead_member_has_no_vote() -> None:
-    """The group still reports a dead member as ONLINE for some seconds."""
+    """The group still reports a dead member as ONLINE for a few seconds."""
     found = status_of({node: text for node, text in healthy_group().items() if node != "db3"})
     assert (found["quorum"]["present"], found["may_fail"]) == (2, 0)

@@ -40,7 +40,7 @@ class FakeLive:
 
 
 def test_a_failed_copy_is_an_error(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Damaged data has the same transactions as a copy, so these do not show whether it was replaced."""
+    """Damaged data has the same GTIDs as a copy, so GTIDs do not show whether the data was replaced."""
     monkeypatch.setattr(rejoin, "wait_answers", lambda *_: None)
     monkeypatch.setattr(rejoin, "members", lambda _: NODES)
     rejoin.copy(cast("Live", FakeLive(copied=True)), "db3", "db2", "/old")

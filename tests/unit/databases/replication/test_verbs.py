@@ -56,7 +56,13 @@ def orphan(sequence: int = 9, **more: Any) -> dict[str, Any]:
 
 @dataclass
 class FakeDatabase:
-    """A database whose nodes give these answers. did: the steps that they ran; note: of a restore."""
+    """A database with prepared answers.
+
+    Attributes:
+        answers: The answer of each node.
+        did: The steps that the nodes have run.
+        note: The record of an unfinished restore.
+    """
 
     answers: dict[str, dict[str, Any] | None]
     stat: str = ""

@@ -30,7 +30,7 @@ vrrp_instance VI_1 {
 
 
 def machine(number: int, haproxy: str = HAPROXY, keepalived: str = KEEPALIVED, nginx: str = "") -> Machine:
-    """Return a machine of the pair, which also runs a program of its own. nginx: runs instead of haproxy."""
+    """Return a machine of the pair, which also runs another program. With `nginx`, nginx replaces haproxy."""
     address, other = (
         f"10.0.0.{number}",
         {"protocol": "tcp", "port": 9000, "address": "", "process": "x", "unit": "x"},

@@ -77,7 +77,7 @@ def test_host_names_become_routes() -> None:
 
 
 @pytest.mark.parametrize("condition", ["api !admin", "api admin", "admin"])
-def test_other_conditions_stay_lines(condition: str) -> None:
+def test_other_conditions_are_copied_as_lines(condition: str) -> None:
     text = (
         "frontend web\n  bind :80\n  acl api hdr(host) api.example.com\n  acl admin path_beg /admin\n"
         f"  use_backend app if {condition}\n  default_backend app\n"

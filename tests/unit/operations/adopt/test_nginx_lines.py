@@ -64,7 +64,7 @@ def test_a_redirect_with_exceptions_is_copied(monkeypatch: pytest.MonkeyPatch, l
     assert "\n        return 301 https://" in text or "\n          return 301 https://" in text
 
 
-def test_a_plain_redirect_becomes_one(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_plain_redirect_becomes_the_field_redirect(monkeypatch: pytest.MonkeyPatch) -> None:
     secure = site(lines=TLS.format("one")).replace("listen 80;", "")
     text, _ = result(monkeypatch, secure, "server { listen 80; return 301 https://$host$request_uri; }")
     assert "redirect: port-443" in text

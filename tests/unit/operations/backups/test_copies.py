@@ -76,7 +76,7 @@ def test_a_wrong_key_restores_nothing(node: Path) -> None:
     assert not node.exists()
 
 
-def test_a_destination_is_no_option_of_ssh() -> None:
+def test_a_destination_cannot_be_an_ssh_option() -> None:
     with pytest.raises(ClusterError, match="is not a node"):
         new_control_machine.ask("-oProxyCommand=true", None)
 

@@ -39,7 +39,11 @@ SQL = b"-- SET GLOBAL gtid_slave_pos='7-1-42,8-2-9';\nINSERT INTO t VALUES (1);\
 
 @dataclass
 class DatabaseWithTopology(FakeDatabase):
-    """A database with its topology. clients: connections of applications; a missing server gives no answer."""
+    """A database with its topology.
+
+    Attributes:
+        clients: The number of application connections of each server. A server that is missing does not answer.
+    """
 
     workspace: Any = field(default_factory=lambda: SimpleNamespace(topology=TOPOLOGY))
     clients: dict[str, int] = field(default_factory=dict)

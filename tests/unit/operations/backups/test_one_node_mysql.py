@@ -41,7 +41,7 @@ def member(state: str | None, has: str, **more: Any) -> dict[str, Any]:
 
 @dataclass
 class RestoredNode(SingleNode):
-    """The restored node and its group. joins: whether the unit that joins the group is active."""
+    """The restored node and its group. `joins` is whether the unit that joins the group is active."""
 
     joins: bool = True
     member: bool = True
@@ -294,7 +294,7 @@ def test_the_current_password_is_set(passwords: tuple[str, ...]) -> None:
 
 
 def test_a_restore_of_an_older_version_continues(use_model: Callable[[RestoredNode], RestoredNode]) -> None:
-    """The phases are those of other nodes."""
+    """The record of the unfinished restore has the phase `joining`."""
     model = use_model(RestoredNode(data=NEW, before=OLD, running=False, joins=False, member=False))
     model.note = replace(NOTE, phase=notes.JOINING, to=str(POSITION["gtid"]))
     run_stages(model, one_node_stages.RESTORE)

@@ -14,7 +14,7 @@ OLD, NEW = {"at": "2026-10-27 12:00:00"}, {"at": "2026-11-27 13:03:27"}
 
 
 class BackupNode:
-    """A backup node with the file of an earlier request. failures: the next connections that are lost."""
+    """A backup node that still has an earlier request. `failures` are its next lost connections."""
 
     def __init__(self, failures: int = 0, running: list[dict[str, str]] | None = None, full: bool = False) -> None:
         self.file, self.failures, self.running, self.full = json.dumps(OLD), failures, running or [], full

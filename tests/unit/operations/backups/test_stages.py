@@ -36,7 +36,12 @@ Stages = tuple[stages.Stage, ...]
 
 @dataclass
 class Node(exchange_model.Node):
-    """The state of a node. spent: GTIDs of MySQL that are excluded; group: the Galera group in its data."""
+    """The state of a node.
+
+    Attributes:
+        spent: The MySQL GTIDs that must not be assigned again.
+        group: The Galera group to which its data belongs.
+    """
 
     spent: str = ""
     group: str = ""
@@ -54,7 +59,7 @@ class Node(exchange_model.Node):
 
 @dataclass
 class DatabaseModel(KillableProcess):
-    """A database of three nodes. seen: the data with which each history was used."""
+    """A database of three nodes. `seen` has, for each history, the data with which a server ran in it."""
 
     engine: str = "mariadb"
     group: str = ""

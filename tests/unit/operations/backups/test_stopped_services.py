@@ -25,7 +25,7 @@ STARTS = ["start cluster-cache", "start cluster-sentinel"]
 
 
 def commands(monkeypatch: pytest.MonkeyPatch, failing: str = "") -> list[str]:
-    """Return the list to which the commands on the node are added. failing: the one that fails."""
+    """Return a list that records the commands on the node. The command `failing` fails."""
     found: list[str] = []
 
     def run(host: Host, command: str, **_: object) -> Answer:

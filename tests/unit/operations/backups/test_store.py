@@ -94,7 +94,7 @@ def test_an_outdated_recovery_sheet_is_found(workspace: Workspace, monkeypatch: 
 
 def test_restic_gets_secrets_only_in_memory(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     """A stand-in for restic prints its input: the keys are in its file, and nowhere else."""
-    record = tmp_path / "told"
+    record = tmp_path / "commands"
     (tmp_path / "restic").write_text(
         f'#!/bin/sh\nexec >{record}; echo "$@"; env; echo @@\n'
         'cat "$AWS_SHARED_CREDENTIALS_FILE"; echo @@\n'
@@ -192,7 +192,7 @@ class Lost:
         sealed = encrypt(bundle.compressed(packed), self.keys[recovery_sheet.OWN_FILES_KEY].encode())
         kept = Backup("cluster-new", "", "cluster", 200.0, "bak2", plain=bundle.digest(packed))
         self.rows = [{"id": kept.id, "tags": tags(kept)}]
-        self.sealed, self.sources, self.told = sealed, [], []  # type: ignore[var-annotated]
+        self.sealed, self.sources, self.commands = sealed, [], []  # type: ignore[var-annotated]
         self.answer, self.config = "", ended(0)
         monkeypatch.setattr(store, "restic", self.restic)
         monkeypatch.setattr(rebuild, "restic", self.restic)
@@ -211,7 +211,7 @@ class Lost:
 
     def run(self, _host: Any, command: str, **_: Any) -> ssh.Answer:
         """Run a command in place of SSH."""
-        self.told.append(command)
+        self.commands.append(command)
         return ssh.Answer("bak2", 0, self.answer, "")
 
 
@@ -224,7 +224,7 @@ class Run:
     """A run without records."""
 
     def __init__(self) -> None:
-        self.said: list[str] = []
+        self.messages: list[str] = []
 
     def stage(self, *_: str) -> Any:
         """Run a stage."""
@@ -232,7 +232,7 @@ class Run:
 
     def emit(self, step: Any) -> None:
         """Ignore an event."""
-        self.said.append(step.text)
+        self.messages.append(step.text)
 
 
 def test_a_cluster_is_rebuilt_from_its_bucket(lost: Lost, tmp_path: Path) -> None:
@@ -244,10 +244,10 @@ def test_a_cluster_is_rebuilt_from_its_bucket(lost: Lost, tmp_path: Path) -> Non
     assert lost.sources == [ACCESS] * len(lost.sources)
     run = Run()
     rebuild.install_repository(found, run, ["bak2"])  # type: ignore[arg-type]
-    assert run.said == [f"the repository is in {WHERE}"]
+    assert run.messages == [f"the repository is in {WHERE}"]
     assert lost.sources[-1] == ACCESS, "with what the secrets say"
     known = tmp_path / "lib/repository"
-    script = lost.told[-1].replace("/var/lib/cluster-backup", str(known.parent))
+    script = lost.commands[-1].replace("/var/lib/cluster-backup", str(known.parent))
     known.parent.mkdir()
     assert subprocess.run(["sh", "-c", script], capture_output=True, check=True).stdout == b""
     assert [each.name for each in (known.parent / "waiting").iterdir()] == ["main"]
@@ -257,7 +257,7 @@ def test_a_cluster_is_rebuilt_from_its_bucket(lost: Lost, tmp_path: Path) -> Non
     assert list((known.parent / "waiting").iterdir()) == [], "a node that is in order goes on"
     lost.answer = "known\n"
     rebuild.install_repository(found, run, ["bak2"])  # type: ignore[arg-type]
-    assert run.said[-1] == f"the repository is in {WHERE} already"
+    assert run.messages[-1] == f"the repository is in {WHERE} already"
 
 
 def test_a_missing_repository_in_a_bucket_is_an_error(lost: Lost, tmp_path: Path) -> None:
@@ -266,7 +266,7 @@ def test_a_missing_repository_in_a_bucket_is_an_error(lost: Lost, tmp_path: Path
     with pytest.raises(ClusterError, match="no repository of bak2 can be read") as raised:
         rebuild.install_repository(found, Run(), ["bak2"])  # type: ignore[arg-type]
     assert "specified key does not exist" in raised.value.why
-    assert lost.told == []
+    assert lost.commands == []
 
 
 def test_a_bucket_is_not_copied_to_a_directory(lost: Lost, tmp_path: Path) -> None:

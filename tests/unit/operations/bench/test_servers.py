@@ -20,7 +20,7 @@ STAT = "# pxname,svname,stot\nshop,FRONTEND,{0}\nshop,web1,{1}\nshop,web2,{2}\ns
 
 
 def percent(topology: str, web1: int, web2: int) -> dict[str, tuple[float, float | None]]:
-    """Return the measured and the expected share of each server. Two load balancers count."""
+    """Return the measured and the expected share of each server, summed over two load balancers."""
     found = parse(topology)
     before = counts([STAT.format(100, 50, 50)])
     after = counts([STAT.format(100 + web1 + web2, 50 + web1, 50 + web2), STAT.format(0, 0, 0)])
@@ -28,7 +28,7 @@ def percent(topology: str, web1: int, web2: int) -> dict[str, tuple[float, float
     return {row.server: (row.percent, row.by_weight) for row in rows}
 
 
-def test_a_drained_server_expects_nothing() -> None:
+def test_a_drained_server_is_expected_to_get_no_requests() -> None:
     assert percent(TOPOLOGY, 74, 26) == {"web1": (74, 75), "web2": (26, 25), "web3": (0, 0)}
 
 

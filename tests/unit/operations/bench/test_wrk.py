@@ -24,7 +24,7 @@ Transfer/sec:     16.18KB
 """
 
 
-def test_a_status_is_an_answer() -> None:
+def test_an_error_status_counts_as_a_failed_request() -> None:
     found = wrk.measured(LOAD)
     assert (found.requests, found.failed, found.rate) == (289, 5, 140.4)
     assert found.errors == {"the status was 400 or higher": 5}

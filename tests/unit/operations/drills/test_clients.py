@@ -27,7 +27,9 @@ def port() -> Iterator[int]:
 
 
 @pytest.mark.parametrize("host", [None, Host("db1", "127.0.0.1", (), {})], ids=["here", "node"])
-def test_results_come_from_both_places(port: int, host: Host | None, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_results_come_from_local_and_remote_clients(
+    port: int, host: Host | None, monkeypatch: pytest.MonkeyPatch
+) -> None:
     monkeypatch.setattr(clients, "on_node", lambda _: [sys.executable, "-I", "-c", LOAD])
     good = {"name": "good", "scheme": "http", "address": "127.0.0.1", "port": port, "host": "shop"}
     bad = {**good, "name": "bad", "scheme": "https", "root_certificate": ""}

@@ -39,7 +39,7 @@ def clock() -> Iterator[float]:
 
 
 def slope(chance: random.Random) -> float:
-    """Return a growth in points a day that reaches the limit within the forecast from half of it."""
+    """Return a daily growth at which a half-full resource reaches its limit within the forecast."""
     return chance.uniform(1.2, 2.4)
 
 
@@ -115,7 +115,7 @@ def emptying(chance: random.Random) -> Iterator[float]:
 class Tally:
     """The results for all series of a kind."""
 
-    said: int = 0
+    predicted: int = 0
     inside: int = 0
     missed: int = 0
     unclear: int = 0
@@ -124,7 +124,7 @@ class Tally:
     widths: list[float] = field(default_factory=list)
 
     def add(self, seed: int, values: Values, true: float | None) -> None:
-        """Add a result. true: the block in which the series reaches its limit, from now; None if it never does."""
+        """Add a result. `true` is the future block in which the series reaches its limit, or None for never."""
         state, found = state_and_trend(values, AHEAD)
         self.unclear += state == UNCLEAR
         if state != RUNS_OUT:
@@ -135,7 +135,7 @@ class Tally:
             self.false.append(seed)
             return
         early, middle, late = (AHEAD if block is None else block for block in found.meets)
-        self.said += 1
+        self.predicted += 1
         self.inside += early <= true <= late + 1
         self.off.append(abs(middle - true) / BLOCKS_A_DAY)
         self.widths.append((late - early) / BLOCKS_A_DAY)
@@ -144,15 +144,15 @@ class Tally:
         half = sorted(self.off)[len(self.off) // 2] if self.off else 0
         wide = sorted(self.widths)[len(self.widths) // 2] if self.widths else 0
         return (
-            f"{self.inside} of {self.said} inside, {self.missed} missed, {len(self.false)} false, {self.unclear} "
-            f"unclear; off by {half:.1f} d, interval of {wide:.1f} d (medians)"
+            f"{self.inside} of {self.predicted} inside, {self.missed} missed, {len(self.false)} false, "
+            f"{self.unclear} unclear; off by {half:.1f} d, interval of {wide:.1f} d (medians)"
         )
 
 
 def generated(kind: Kind, seed: int, days: int = DAYS) -> tuple[Values, float]:
     """Return the last days of a series as shares of the limit, and the later block in which it reaches the limit.
 
-    AHEAD: after the end of the forecast.
+    That block is AHEAD if the series does not reach the limit within the forecast.
     """
     quarters = list(kind(random.Random(seed)))
     past, future = quarters[: DAYS * DAY], quarters[DAYS * DAY :]
@@ -182,8 +182,8 @@ def test_the_real_time_is_in_the_interval(kind: Kind) -> None:
         values, true = generated(kind, seed)
         tally.add(seed, with_gaps(values, seed) if seed % 2 else values, true)
     print(f"{kind.__name__}, seeds {seeds()}: {tally}")
-    assert tally.said >= SEEDS / 3, "too few to say anything"
-    assert tally.inside >= COVERED * tally.said
+    assert tally.predicted >= SEEDS / 3, "too few to say anything"
+    assert tally.inside >= COVERED * tally.predicted
     assert tally.missed <= SEEDS / 5
 
 

@@ -17,7 +17,7 @@ SHARES = parse((ROOT / "tests/golden/inventories/shares.yml").read_text(encoding
 
 def test_the_time_limit_begins_again_while_files_are_copied(monkeypatch: pytest.MonkeyPatch) -> None:
     first = next(iter(SHARES.shares))
-    clock, left, told = count(0, 10), iter([3, 2, 1, 1, 1, 1, 1, 1]), []
+    clock, left, messages = count(0, 10), iter([3, 2, 1, 1, 1, 1, 1, 1]), []
     monkeypatch.setattr(checks, "time", SimpleNamespace(monotonic=lambda: next(clock), sleep=lambda _: None))
     monkeypatch.setattr(
         checks,
@@ -26,10 +26,10 @@ def test_the_time_limit_begins_again_while_files_are_copied(monkeypatch: pytest.
     )
     monkeypatch.setattr(checks, "waiting_for", lambda *_: ["the copies of share files are not yet the same"])
     workspace = SimpleNamespace(topology=SHARES, inventory=None)
-    run: Any = SimpleNamespace(workspace=workspace, emit=lambda event: told.append(event.text))
+    run: Any = SimpleNamespace(workspace=workspace, emit=lambda event: messages.append(event.text))
     with pytest.raises(ClusterError, match="web1 does not work for all its services"):
         checks.wait_until_working(cast(Run, run), "web1", seconds=25)
-    assert [text.partition("(")[2] for text in told] == [
+    assert [text.partition("(")[2] for text in messages] == [
         "3 files left)",
         "2 files left)",
         *["1 files left)"] * 2,

@@ -12,7 +12,7 @@ def test_the_primary_and_the_holder_are_last() -> None:
     assert found == ["web1", "web2", "db2", "db3", "db1", "lb2", "lb1"]
 
 
-def test_clients_notice_what_moves() -> None:
+def test_effects_on_clients_are_listed() -> None:
     state = document()
     assert list(effects(TOPOLOGY, state, "web1")) == []
     assert list(effects(TOPOLOGY, state, "db1")) == [

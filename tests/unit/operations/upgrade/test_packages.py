@@ -26,7 +26,7 @@ def answer(monkeypatch: pytest.MonkeyPatch, *codes: int) -> list[str]:
     return commands
 
 
-def test_a_lost_connection_is_repeated(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_request_is_repeated_after_a_lost_connection(monkeypatch: pytest.MonkeyPatch) -> None:
     commands = answer(monkeypatch, 255, 255, 0, 0)
     assert packages.install(HOST, {"nginx": "1.2"}) is False
     assert len(commands) == 4  # the last one restarts services

@@ -39,13 +39,13 @@ def state(tmp_path: Path) -> Path:
     return tmp_path
 
 
-def test_an_untouched_history_fits(state: Path) -> None:
+def test_an_untouched_history_is_valid(state: Path) -> None:
     verdict = check(state)
     assert (verdict.records, verdict.fault, verdict.unfinished) == (9, None, ())
     assert verdict.head == chain.digest(chain.read(chain.history_path(state))[-1])
 
 
-def test_no_history_fits_too(tmp_path: Path) -> None:
+def test_a_missing_history_is_valid(tmp_path: Path) -> None:
     assert check(tmp_path).records == 0
 
 
@@ -58,7 +58,7 @@ def edited(lines: Lines) -> Lines:
 
 
 def forged(lines: Lines) -> Lines:
-    """Change the history and link all later records again. Only the hashes on the nodes show this."""
+    """Change the history and link all later records again. Only the hashes on the nodes reveal this."""
     made: Lines = []
     for line in edited(lines):
         record = json.loads(line) | {"previous": chain.digest(made[-1]) if made else ""}
@@ -72,7 +72,7 @@ TAMPERING: dict[str, tuple[Callable[[Lines], Lines], int, str]] = {
     "first removed": (lambda lines: lines[1:], 1, "records were removed, added or moved"),
     "moved": (lambda lines: [*lines[:3], lines[4], lines[3], *lines[5:]], 4, "removed, added or moved"),
     "added": (lambda lines: [*lines[:3], lines[2], *lines[3:]], 4, "removed, added or moved"),
-    "spoilt": (lambda lines: [*lines[:3], b"{}", *lines[4:]], 4, "not a valid record"),
+    "damaged": (lambda lines: [*lines[:3], b"{}", *lines[4:]], 4, "not a valid record"),
     "last edited": (lambda lines: [*lines[:8], lines[8].replace(b'"n":9', b'"n":8')], 9, "its number is 8"),
 }
 
@@ -118,7 +118,7 @@ def test_a_killed_run_is_reported_and_no_fault(state: Path) -> None:
 
 
 @pytest.mark.parametrize("torn", [b"{", b'{"n":10,"previous":"ab', b"\xff\xfe"])
-def test_a_record_torn_by_a_kill_is_taken_off(state: Path, torn: bytes) -> None:
+def test_a_record_left_incomplete_by_a_kill_is_removed(state: Path, torn: bytes) -> None:
     with chain.history_path(state).open("ab") as file:
         file.write(torn)
     assert check(state).fault is None
@@ -127,22 +127,22 @@ def test_a_record_torn_by_a_kill_is_taken_off(state: Path, torn: bytes) -> None:
 
 
 def test_nodes_reveal_a_truncated_history(state: Path) -> None:
-    heard = {"web1": [run(state, "fourth")]}
-    assert check(state, heard).fault is None
+    node_heads = {"web1": [run(state, "fourth")]}
+    assert check(state, node_heads).fault is None
     path = chain.history_path(state)
     path.write_bytes(b"".join(line + b"\n" for line in chain.read(path)[:9]))
     assert check(state).fault is None, "the file alone cannot tell"
-    fault = check(state, heard).fault
+    fault = check(state, node_heads).fault
     assert fault
     assert fault.why == "web1 has record 10, but the history ends with 9"
 
 
 def test_nodes_reveal_a_rewritten_history(state: Path) -> None:
-    heard = {"web1": [run(state, "fourth")]}
+    node_heads = {"web1": [run(state, "fourth")]}
     path = chain.history_path(state)
     path.write_bytes(b"".join(line + b"\n" for line in forged(chain.read(path))))
     assert check(state).fault is None, "the file alone cannot tell"
-    fault = check(state, heard).fault
+    fault = check(state, node_heads).fault
     assert fault
     assert fault.why == "web1 has another record 10"
 

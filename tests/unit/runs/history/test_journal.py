@@ -93,7 +93,7 @@ def test_every_line_is_on_disk_before_the_next_event(tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize("tail", ['{"t":1,"type":"Ste', "\x00\x00", "[]", '{"t":1}', "é"[:1]])
-def test_a_torn_tail_is_left_out_and_never_glued_to_new_lines(tmp_path: Path, tail: str) -> None:
+def test_an_incomplete_last_line_is_ignored_and_never_continued(tmp_path: Path, tail: str) -> None:
     path = tmp_path / "j"
     journal_of(path, STARTED)
     with path.open("a") as file:

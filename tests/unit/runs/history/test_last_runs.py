@@ -82,7 +82,7 @@ def test_a_run_that_was_killed_has_no_end(tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize("code", list(Exit))
-def test_every_end_has_words_and_a_tone(code: Exit) -> None:
+def test_every_exit_code_has_a_text_and_a_colour(code: Exit) -> None:
     assert result(int(code)) == WORDS.get(code, FAILED)
     good = code in (Exit.OK, Exit.CHANGES_PENDING)
     assert tone(result(code)) == ("ok" if good else "warn" if code == Exit.INTERRUPTED else "bad")
@@ -102,7 +102,7 @@ def test_a_node_keeps_the_newest_of_all_control_machines(tmp_path: Path) -> None
     assert kept(place, rows[:1], reader) == rows[:1]
 
 
-def test_all_that_watch_are_believed() -> None:
+def test_runs_of_all_monitoring_nodes_are_merged() -> None:
     def says(*names: str) -> Outcome:
         return Outcome(0, json.dumps([{"run": name} for name in names]), "")
 
@@ -144,7 +144,7 @@ def test_only_known_monitoring_nodes_get_the_runs(workspace: Workspace, nodes: l
     assert nodes == []
 
 
-def test_a_run_leaves_itself_and_fails_of_nothing_there(
+def test_a_run_is_recorded_on_nodes_and_survives_their_errors(
     workspace: Workspace, nodes: list[tuple[str, str]], capsys: pytest.CaptureFixture[str]
 ) -> None:
     def fails() -> None:

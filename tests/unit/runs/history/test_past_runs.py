@@ -94,7 +94,7 @@ def test_a_run_directory_without_a_journal_is_still_a_row(tmp_path: Path) -> Non
     assert rows(tmp_path / "nothing") == []
 
 
-def test_a_verb_of_two_words_is_refused_and_read_where_it_stands_already(tmp_path: Path) -> None:
+def test_a_two_word_verb_is_refused_but_read_from_old_records(tmp_path: Path) -> None:
     with pytest.raises(ValueError, match="not a verb"):
         rundir.new_name("db shell")
     chain.add(

@@ -24,7 +24,7 @@ def test_a_run_directory_is_private_and_named_after_time_and_verb(tmp_path: Path
     assert (run.verb, run.started) == ("up", NOW)
 
 
-def test_runs_come_newest_first_and_strangers_are_left_out(tmp_path: Path) -> None:
+def test_runs_come_newest_first_and_other_files_are_ignored(tmp_path: Path) -> None:
     old, new = make(tmp_path, 3, 1)
     (tmp_path / "runs" / "notes").mkdir()
     (tmp_path / "runs" / "20260530T120000Z-up-abcdef").write_text("a file")
@@ -66,6 +66,6 @@ def test_facts_of_a_run(tmp_path: Path) -> None:
     assert run.facts() == {"who": "eva"}
 
 
-def test_a_verb_cannot_climb_out(tmp_path: Path) -> None:
+def test_a_verb_cannot_escape_the_directory(tmp_path: Path) -> None:
     with pytest.raises(ValueError, match="not a verb"):
         rundir.create(tmp_path, "../up")

@@ -85,7 +85,7 @@ def test_changes_of_secrets(shop: Path) -> None:
         ("key, content: \"{{ lookup('file', key) }}\"", ""),
     ],
 )
-def test_a_guess_errs_towards_running(shop: Path, source: str, changed: str) -> None:
+def test_a_playbook_with_unknown_inputs_always_runs(shop: Path, source: str, changed: str) -> None:
     """A playbook whose path is not known always runs."""
     file = shop / (changed or "notes.txt")
     file.parent.mkdir(parents=True, exist_ok=True)

@@ -86,7 +86,7 @@ def test_inputs_are_variables_secrets_and_given_files(tmp_path: Path):
         (("oneshot", "inactive", "enabled"), []),
     ],
 )
-def test_a_service_that_ended_is_never_recorded_as_right(monkeypatch, unit, ended):
+def test_a_stopped_service_is_never_recorded_as_correct(monkeypatch, unit, ended):
     """Otherwise, the next run would not start it."""
     monkeypatch.setattr(program, "document", lambda _: {"services": ["haproxy"]})
     known = dict(zip(("Type", "ActiveState", "UnitFileState"), unit, strict=True))

@@ -179,7 +179,7 @@ def test_live_without_colour(monkeypatch: pytest.MonkeyPatch) -> None:
     assert "\x1b[1;31m" not in shown.get()
 
 
-def test_lines_tell_stages_failures_and_the_end() -> None:
+def test_lines_show_stages_failures_and_the_end() -> None:
     text, _ = log([*FAILED[:-1], *TESTS, RunEnded(5, 20.0)])
     assert text.splitlines() == [
         "    0.0s  base  Base system",
@@ -195,7 +195,7 @@ def test_lines_tell_stages_failures_and_the_end() -> None:
     ]
 
 
-def test_lines_beat_only_after_a_long_silence() -> None:
+def test_a_heartbeat_line_appears_only_after_a_long_silence() -> None:
     clock = Clock()
     out = io.StringIO()
     lines = Lines(Board(), out, clock)
@@ -230,11 +230,11 @@ def test_for_stderr_writes_no_escape_codes_to_a_pipe(capsys: pytest.CaptureFixtu
     assert "up of shop: failed after 14.0 s" in shown.err
 
 
-def test_clean_takes_out_what_would_move_the_cursor_or_lie() -> None:
+def test_clean_removes_control_and_bidirectional_characters() -> None:
     assert clean("a\x1b]0;title\x07b\x1b[2Jc\rd\u202ee\tf\r\n") == "abcde    f"
 
 
-def test_for_stderr_does_without_a_standard_error(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_for_stderr_works_without_standard_error(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(sys, "stderr", None)
     with for_stderr() as progress:
         progress(STARTED)
@@ -269,7 +269,7 @@ def test_a_plan_makes_no_changes() -> None:
     ]
 
 
-def test_verbose_lines_tell_each_change() -> None:
+def test_verbose_lines_show_each_change() -> None:
     """Each change has its node and its effect on services."""
     restarted = TaskEnded("web", "web", "Run nginx", "web1", "changed", 1.0, "restart nginx")
     text, _ = log([*WEB, restarted, *TESTS], verbose=True)
@@ -281,7 +281,7 @@ def test_verbose_lines_tell_each_change() -> None:
     assert "passed" not in text
 
 
-def test_verbose_lines_of_verify_tell_each_check() -> None:
+def test_verbose_lines_of_verify_show_each_check() -> None:
     """A run that only verifies also prints passed checks."""
     text, _ = log([RunStarted("r1", "shop", "verify", ("verify",), ("web1",)), *TESTS], verbose=True)
     assert "verify  passed web1  web : test_answers" in text

@@ -42,13 +42,13 @@ def test_one_broken_configuration_is_one_finding() -> None:
     ]
 
 
-def test_a_failure_of_its_own_stays_apart() -> None:
+def test_an_unrelated_failure_is_a_separate_finding() -> None:
     """A check that names no broken node has its own finding."""
     found = findings([*BROKEN, failed("ntp", "web10", "clock is synchronised", "web10 is off")])
     assert [each.check.role for each in found] == ["web", "ntp"]
 
 
-def test_the_same_on_several_nodes_is_said_once() -> None:
+def test_equal_failures_of_several_nodes_are_one_finding() -> None:
     """Nodes with the same failure share a finding."""
     (found,) = findings([failed("ntp", name, "clock is synchronised") for name in ("lb1", "lb2")])
     assert found.nodes == ("lb1", "lb2")
@@ -60,7 +60,7 @@ def test_checks_that_explain_others_exist() -> None:
     assert [words for words in DEEPEST if words not in names] == []
 
 
-def test_a_full_stack_is_summed_up_in_a_line_a_node() -> None:
+def test_a_full_stack_is_summarised_in_one_line_per_node() -> None:
     """25 roles fit into 80 columns, and only failures have details."""
     rows = [TestEnded(f"role{i}", node, "a", "passed", 0.1) for i in range(25) for node in ("", "db1", "db2")]
     console = Console(file=io.StringIO(), width=80, force_terminal=True, color_system=None)

@@ -97,7 +97,7 @@ def test_a_test_that_ran_again_counts_once() -> None:
     assert (verify["passed"], verify["failed"]) == (1, 0)
 
 
-def test_where_old_data_is_can_be_read_after_the_run() -> None:
+def test_the_location_of_old_data_is_in_the_report() -> None:
     """Notes are in the document and on the page. Progress is not."""
     step = {"t": 1, "type": "Step", "stage": "database", "node": "web1"}
     made = report(

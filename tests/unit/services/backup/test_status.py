@@ -111,7 +111,7 @@ def test_a_node_without_a_valid_answer_has_no_backups(topology: Topology, outcom
     assert list(problems(topology, found, REACHED)) == []
 
 
-def test_copies_of_a_proven_chain_are_proven() -> None:
+def test_backups_of_a_tested_chain_are_marked_as_tested() -> None:
     rows = [{"id": name, "database": "main", "kind": "full", "at": 0.0} for name in ("a", "b")]
     proof = {"main": {"proof": {"good": {"chain": ["a"]}, "bad": {"why": "later"}}}}
     found = document(

@@ -15,7 +15,12 @@ DIGEST = hashlib.sha256(b"password").hexdigest()
 def check(
     nodes: str, running: str, *, cache: str = "sessions", unknown: tuple[str, ...] = (), digest: str = DIGEST
 ) -> None:
-    """Check a change. nodes: those of the cache in the topology; running: those that run it now."""
+    """Check a change of a cache.
+
+    Args:
+        nodes: The nodes of the cache in the topology.
+        running: The nodes that run the cache now.
+    """
     topology = parse(f"""
 name: shop
 network: {{subnet: 10.0.0.0/24}}

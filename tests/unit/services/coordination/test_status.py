@@ -11,12 +11,14 @@ SERVICE = Coordination(nodes=("n1", "n2", "n3"))
 TOPOLOGY = Topology.model_construct()
 
 
-def said(word: str) -> Outcome:
+def answer_with(word: str) -> Outcome:
     return Outcome(0, json.dumps({"state": word, "megabytes": 1}), "")
 
 
 def test_a_service_with_all_nodes() -> None:
-    found = state(SERVICE, {"n1": said("leader"), "n2": said("follower"), "n3": said("follower")})
+    found = state(
+        SERVICE, {"n1": answer_with("leader"), "n2": answer_with("follower"), "n3": answer_with("follower")}
+    )
     assert (found["leader"], found["majority"], found["may_fail"]) == ("n1", True, 1)
     assert list(rows({"locks": found}))[0] == (
         "coordination locks",
@@ -26,7 +28,7 @@ def test_a_service_with_all_nodes() -> None:
 
 def test_a_full_service_accepts_no_writes() -> None:
     full = Outcome(0, json.dumps({"state": "follower", "megabytes": 64, "full": True}), "")
-    found = state(SERVICE, {"n1": said("leader"), "n2": full, "n3": said("follower")})
+    found = state(SERVICE, {"n1": answer_with("leader"), "n2": full, "n3": answer_with("follower")})
     nodes = {node: {"reachable": True} for node in SERVICE.nodes}
     [problem] = problems(TOPOLOGY, {"coordination": {"locks": found}, "nodes": nodes})
     assert (found["full"], "quota" in problem.text) == (True, True)
@@ -34,7 +36,7 @@ def test_a_full_service_accepts_no_writes() -> None:
 
 
 def test_a_service_without_a_majority() -> None:
-    found = state(SERVICE, {"n1": said("without a majority"), "n2": Outcome(1, "", "etcd does not answer")})
+    found = state(SERVICE, {"n1": answer_with("without a majority"), "n2": Outcome(1, "", "etcd does not answer")})
     nodes = {node: {"reachable": node != "n3"} for node in SERVICE.nodes}
     texts = [each.text for each in problems(TOPOLOGY, {"coordination": {"locks": found}, "nodes": nodes})]
     assert texts == [

@@ -31,7 +31,7 @@ from cluster_cli.services.database.harmful_settings import harm
         ("tls_version", "TLSv1.1"),
     ],
 )
-def test_harm_is_refused(name: str, value: object) -> None:
+def test_harmful_settings_are_refused(name: str, value: object) -> None:
     assert harm(name, value)
 
 
@@ -55,5 +55,5 @@ def test_harm_is_refused(name: str, value: object) -> None:
         ("tls_version", "TLSv1.3"),
     ],
 )
-def test_others_are_accepted(name: str, value: object) -> None:
+def test_harmless_settings_are_accepted(name: str, value: object) -> None:
     assert harm(name, value) == ""

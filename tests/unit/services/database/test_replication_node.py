@@ -35,7 +35,7 @@ def described(db1: Outcome, db2: Outcome, db3: Outcome) -> dict[str, Any]:
     return {"nodes": nodes} | state.describe(MAIN, nodes, None)
 
 
-def test_a_primary_with_two_replicas_spares_one() -> None:
+def test_a_primary_with_two_replicas_tolerates_one_failure() -> None:
     found = described(output(**PRIMARY), output(**REPLICA), output(**REPLICA))
     assert (found["primary"], found["writable"], found["may_fail"], found["acknowledging"]) == ("db1", True, 1, 2)
     assert "one of 2 replicas" in found["guarantee"]
@@ -69,12 +69,12 @@ def test_two_primaries_are_reported_with_their_positions() -> None:
     assert "db1 (at 7-1-9) and db2 (at 7-2-10) both take writes" in dict(state.problems(MAIN, found))[""]
 
 
-def test_a_node_that_says_nonsense_is_as_one_that_is_silent() -> None:
+def test_an_invalid_answer_counts_as_no_answer() -> None:
     for outcome in (None, SILENT, Outcome(0, "", ""), Outcome(0, "[1]\n", ""), Outcome(0, "oops\n", "")):
         assert state.member(outcome)["state"] is None
 
 
-def test_parts_have_words() -> None:
+def test_each_role_of_a_node_has_a_name() -> None:
     words = {
         "primary": NodeState(**PRIMARY),
         "replica": NodeState(**REPLICA),
@@ -122,7 +122,7 @@ def test_a_held_replica_is_reported_with_the_command_to_release_it() -> None:
 
 
 def test_a_replica_that_just_died_does_not_acknowledge() -> None:
-    """The primary still counts a dead replica for some seconds."""
+    """The primary still counts a dead replica for a few seconds."""
     found = described(output(**PRIMARY), output(**REPLICA), SILENT)
     assert found["may_fail"] == 0
     assert found["guarantee"].endswith("one replica; if that replica fails, writes wait")

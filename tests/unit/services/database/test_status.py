@@ -31,7 +31,7 @@ def of_two(outcome: Outcome) -> Outcome:
     return Outcome(0, outcome.stdout.replace("size\t3", "size\t2"), "")
 
 
-def test_three_nodes_spare_one(topology: Topology) -> None:
+def test_three_nodes_tolerate_one_failure(topology: Topology) -> None:
     found = described(topology, "main", {"db1": GOOD, "db2": GOOD, "db3": GOOD}, "db2")
     assert (found["writable"], found["may_fail"], found["primary"]) == (True, 1, "db2")
     assert found["guarantee"] == "every acknowledged write is on 3 nodes; 1 node can fail"
@@ -42,7 +42,7 @@ def test_three_nodes_spare_one(topology: Topology) -> None:
 
 
 @pytest.mark.parametrize("third", [JOINING, APART, SILENT])
-def test_two_nodes_spare_none(topology: Topology, third: Outcome) -> None:
+def test_two_nodes_tolerate_no_failure(topology: Topology, third: Outcome) -> None:
     two = of_two(GOOD)
     found = described(topology, "main", {"db1": two, "db2": two, "db3": third}, "db1")
     assert (found["writable"], found["may_fail"]) == (True, 0)
@@ -89,7 +89,7 @@ def test_nodes_are_asked_whether_they_are_fenced(topology: Topology) -> None:
 
 
 def test_a_node_that_just_died_has_no_vote(topology: Topology) -> None:
-    """The group still counts a dead node for some seconds."""
+    """The group still counts a dead node for a few seconds."""
     found = described(topology, "main", {"db1": GOOD, "db2": GOOD, "db3": Outcome(255, "", "timed out")}, "db1")
     assert found["quorum"]["present"] == 2
     assert found["may_fail"] == 0

@@ -25,14 +25,14 @@ def written(topology: Path) -> dict[str, str]:
 
 
 def rendered(role: str, file: str, variables: dict[str, Any]) -> str:
-    """Return a file of a role. variables: those of the node."""
+    """Return a file of a role, rendered with the `variables` of a node."""
     known = {**defined(role, "defaults"), **defined(role, "vars"), **variables, **from_node(variables)}
     text = trust_as_template((ROOT / f"roles/{role}/templates/{file}.j2").read_text(encoding="utf-8"))
     return str(Templar(LOADER, known).template(text, escape_backslashes=False, overrides={"trim_blocks": True}))
 
 
 def defined(role: str, kind: str) -> dict[str, Any]:
-    """Return the variables that a role defines. kind: defaults or vars."""
+    """Return the variables that a role defines in `kind`, which is "defaults" or "vars"."""
     path = ROOT / f"roles/{role}/{kind}/main.yml"
     return dict(LOADER.load_from_file(str(path), trusted_as_template=True))
 
@@ -52,7 +52,7 @@ def from_node(variables: dict[str, Any]) -> dict[str, Any]:
 
 
 def block(text: str, head: str) -> list[str]:
-    """Return the lines of a section or block, without their indentation. head: its first line."""
+    """Return the unindented lines of the section or block whose first line is `head`."""
     lines = text.splitlines()
     start = next((i for i, line in enumerate(lines) if line.strip() == head), len(lines))
     found = []

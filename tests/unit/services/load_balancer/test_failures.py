@@ -1,4 +1,4 @@
-"""What load balancers take for a failure of a server."""
+"""Which events a load balancer counts as a failure of a server."""
 
 from pathlib import Path
 
@@ -26,15 +26,15 @@ load_balancers:
 
 
 def lines(folder: Path, engine: str, more: str = "") -> list[str]:
-    """Return the lines of the configuration file. more: fields of backend `pages`."""
+    """Return the lines of the configuration file, with `more` as further fields of the backend `pages`."""
     (folder / "topology.yml").write_text(TOPOLOGY.format(engine=engine, more=more))
     (text,) = written(folder / "topology.yml").values()
     return [line.strip() for line in text.splitlines()]
 
 
 @pytest.mark.parametrize("more", ["", "server_timeout: 9s"])
-def test_nginx_blames_servers_only_for_missing_answers_and_applications(tmp_path: Path, more: str) -> None:
-    """nginx counts what it sends to another server as a failure, and then uses the server for no page."""
+def test_nginx_counts_only_missing_answers_and_applications_as_failures(tmp_path: Path, more: str) -> None:
+    """nginx counts every retried request as a failure, and then sends that server no requests at all."""
     found = {line.partition("next_upstream ")[2] for line in lines(tmp_path, "nginx", more)} - {
         "",
         "on;",
@@ -42,7 +42,7 @@ def test_nginx_blames_servers_only_for_missing_answers_and_applications(tmp_path
     assert found == {"error timeout http_502;"}
 
 
-def test_haproxy_gives_up_servers_that_acknowledge_nothing(tmp_path: Path) -> None:
+def test_haproxy_closes_connections_to_unresponsive_servers(tmp_path: Path) -> None:
     """haproxy 2.6 ignores tcp-ut in `default-server`. After a reload, nothing else ends these connections."""
     found = [
         line.split()[1] for line in lines(tmp_path, "haproxy") if line.startswith("server ") and " tcp-ut " in line

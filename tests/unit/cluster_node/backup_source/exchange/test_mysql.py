@@ -18,8 +18,10 @@ GROUP = (mysql.GROUP_UNIT,)
 class Server(mysql.MySQL):
     """A running server.
 
-    missing: the part of USED that it does not have. refuses: it does not mark GTIDs. exact: it has the expected
-    position.
+    Attributes:
+        missing: The part of USED that the server does not have.
+        refuses: Whether it fails to mark GTIDs as executed.
+        exact: Whether it has the expected position.
     """
 
     missing, refuses, exact = f"{A}:343-2000000", False, True

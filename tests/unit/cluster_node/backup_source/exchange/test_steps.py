@@ -148,7 +148,7 @@ def test_node_without_data_gets_the_copy(node: Steps) -> None:
 def test_position_of_a_copy_is_stored(
     node: Steps, monkeypatch: pytest.MonkeyPatch, group: str, engine: str
 ) -> None:
-    """In the files that a server of the engine reads, and only in a complete copy."""
+    """The position goes into the files that the engine reads, and only if the copy is complete."""
     text = json.dumps({"history": ["9-1-4", "9-7-15"], "group": group, "seqno": 18})
     monkeypatch.setattr(steps.sys, "stdin", io.StringIO(text))
     with pytest.raises(RefusedError, match="no complete restored copy"):

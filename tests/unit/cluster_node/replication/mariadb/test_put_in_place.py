@@ -106,5 +106,5 @@ def test_the_next_attempt_keeps_previous_data(data: Path, monkeypatch: pytest.Mo
     assert sorted(contents(data, "only_here.ibd") + contents(data, "ibdata1")).count("old") == 2
 
 
-def test_replaced_data_does_not_count(data: Path) -> None:
+def test_the_size_excludes_replaced_data(data: Path) -> None:
     assert old_data.size(str(data)) == sum(map(len, OLD.values()))

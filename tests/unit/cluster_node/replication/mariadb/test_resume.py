@@ -16,9 +16,9 @@ Restart = Callable[[Server], list[tuple[str, str]]]
 
 @pytest.fixture
 def restart(node: Node, monkeypatch: pytest.MonkeyPatch) -> Restart:
-    """Return a function that restarts a replica with a relay log, and returns what the program applies itself.
+    """Return a function that restarts a replica with a relay log.
 
-    That is a list of (position, content of a file).
+    The function returns what the program applies itself, as a list of (position, content of a file).
     """
     applied: list[tuple[str, str]] = []
     data = Path(paths.DATA)

@@ -11,7 +11,7 @@ BOTH = ("new", "old")
 
 
 class Server:
-    """A server with one account. two: whether it stores two passwords."""
+    """A server with one account. `two` is whether the account has two passwords."""
 
     def __init__(
         self, *, exists: bool = True, correct: bool = True, two: bool = True, privileges: str = ""
