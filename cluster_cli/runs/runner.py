@@ -31,8 +31,8 @@ from cluster_cli.security.secrets.redact import NO_SECRETS, Redactor
 
 FORKS = 25
 KEPT_LINES = 200
-# Ansible checks the variables of each role in a task with the tag `always`. These are a fifth of all tasks, and the
-# variables come from a validated topology. Facts are still gathered, because that task has the tags of its play.
+# Ansible checks the variables of each role in a task with the tag `always`. These are a fifth of all tasks,
+# and the variables come from a validated topology. Facts are still gathered: that task has the tags of its play.
 WITHOUT_ARGUMENT_CHECKS = "--skip-tags=always"
 
 
