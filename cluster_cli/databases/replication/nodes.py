@@ -38,6 +38,11 @@ def writers(states: NodeStates) -> list[str]:
     return [node for node, state in states.items() if state and state.writable]
 
 
+def fenced_primaries(states: NodeStates) -> list[str]:
+    """Return the nodes that would take writes without the fence."""
+    return [node for node, state in states.items() if state and state.is_fenced_primary]
+
+
 def most_followed(states: NodeStates) -> str | None:
     """Return the node that most other nodes follow."""
     followed = Counter(state.follows for state in states.values() if state and state.follows in states)

@@ -8,7 +8,14 @@ from cluster_cli.databases.background import run_with_progress
 from cluster_cli.databases.live import Live
 from cluster_cli.databases.mode import Comparison
 from cluster_cli.databases.plan import Plan, Preparation, refuse_unknown, refused
-from cluster_cli.databases.replication.nodes import NodeStates, evidence, node_states, step, writers
+from cluster_cli.databases.replication.nodes import (
+    NodeStates,
+    evidence,
+    fenced_primaries,
+    node_states,
+    step,
+    writers,
+)
 from cluster_cli.services.database.replication_node import NodeState, nodes_without_delay
 from cluster_cli.services.database.replication_status import PROGRAM
 from cluster_node.mysql import positions
@@ -25,12 +32,9 @@ def compare(live: Live, node: str) -> Comparison:
     """
     refuse_unknown(live, node)
     states = node_states(live)
-    lines, primaries = evidence(states), writers(states)
+    lines, primaries = evidence(states), writers(states) or fenced_primaries(states)
     if len(primaries) != 1 and not (len(primaries) == 2 and node in primaries):
-        hint = (
-            "if the primary is back: cluster up --only database; if it is lost: cluster failover; "
-            f"if the database is fenced: cluster db unfence {live.name}"
-        )
+        hint = "if the primary is back: cluster up --only database; if it is lost: cluster failover"
         raise refused("not exactly one node takes writes", "there is no primary to follow:", hint, lines)
     primary, state = next(name for name in primaries if name != node or len(primaries) == 1), states[node]
     if state is None:

@@ -5,7 +5,16 @@ from collections.abc import Sequence
 from cluster_cli.databases.live import Live
 from cluster_cli.databases.mode import WriteState
 from cluster_cli.databases.plan import refused
-from cluster_cli.databases.replication.nodes import NodeStates, evidence, most_followed, node_states, step, writers
+from cluster_cli.databases.replication.nodes import (
+    NodeStates,
+    evidence,
+    fenced_primaries,
+    most_followed,
+    node_states,
+    step,
+    writers,
+)
+from cluster_cli.services.database.replication_node import TWO_WRITERS_HINT
 from cluster_node.mysql import positions
 
 
@@ -32,6 +41,8 @@ def check_allow(live: Live) -> WriteState:
         what = "no node is known to have all writes"
         why = "all nodes must answer, and none may have changes that the primary lacks:"
         hint = "run cluster up --only database, or cluster failover; then run this again"
+        if len(fenced_primaries(states)) > 1:
+            hint = f"two nodes took writes; first: {TWO_WRITERS_HINT}"
         raise refused(what, why, hint, evidence(states))
     return WriteState(evidence(states), node=primary)
 

@@ -12,8 +12,6 @@ from cluster_node.mysql import positions
 DIVERGED, MYSQL_DIVERGED = 1236, 13114
 UNITS = ((86400, "d"), (3600, "h"), (60, "m"))
 STUCK_SECONDS = 5  # a healthy primary acknowledges all writes within this time
-# The hint does not suggest `cluster db fence` first, because a node can only rejoin while another node takes
-# writes.
 TWO_WRITERS_HINT = "cluster rejoin NODE, where NODE is the node whose writes you discard (--dry-run shows them)"
 
 
@@ -89,6 +87,11 @@ class NodeState:
     def writable(self) -> bool:
         """Return whether the node takes writes."""
         return self.follows_nobody and not self.read_only
+
+    @property
+    def is_fenced_primary(self) -> bool:
+        """Return whether only the fence keeps the node from taking writes."""
+        return self.follows_nobody and self.waits_for_replicas and self.fenced
 
     @property
     def stuck(self) -> bool:

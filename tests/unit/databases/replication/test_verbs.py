@@ -260,6 +260,15 @@ def test_one_of_two_writers_can_rejoin() -> None:
     assert rejoin.make_plan(two, "db2", False).details["primary"] == "db1"
 
 
+def test_one_of_two_fenced_writers_can_rejoin() -> None:
+    fenced = {"read_only": True, "fenced": True}
+    other = {"position": "7-2-9", "history": "7-1-8,7-2-9"}
+    two = live(primary(9, **fenced), primary(**fenced, **other), replica(9, fenced=True))
+    assert "cluster rejoin NODE" in refusal(unfence.make_plan, two)
+    plan = rejoin.make_plan(two, "db2", False)
+    assert (plan.details["primary"], plan.details["copy"]) == ("db1", True)
+
+
 def test_a_fence_is_removed_from_the_primary() -> None:
     closed = primary(read_only=True, fenced=True)
     assert unfence.make_plan(live(closed, replica(), replica())).node == "db1"

@@ -87,11 +87,7 @@ def plan(states: Mapping[str, NodeState], members: Sequence[str]) -> Plan:
             members,
             TWO_WRITERS_HINT,
         )
-    fenced = [
-        name
-        for name in states
-        if states[name].follows_nobody and states[name].waits_for_replicas and states[name].fenced
-    ]
+    fenced = [name for name in states if states[name].is_fenced_primary]
     if not writers and len(fenced) == 1:
         writers = fenced
     if writers:
