@@ -42,6 +42,7 @@ from cluster_cli.security.secrets.store import Secrets
 from cluster_cli.services.backup.variables import file_sets
 from cluster_cli.services.database import restore_note as notes
 from cluster_cli.topology.database_copies import backed_up, backup_nodes_of, databases_backed_up_by
+from cluster_node.mysql import positions
 from cluster_node.mysql.gtid_sets import GtidSet
 
 STAGE, TITLE = "store", "Copy the repository to its node"
@@ -51,6 +52,7 @@ COPIES = ("full", "incremental")
 WAITING = "/var/lib/cluster-backup/waiting"
 TABLES = """SELECT COUNT(*) FROM information_schema.tables
 WHERE table_schema NOT IN ('information_schema', 'mysql', 'performance_schema', 'sys');"""
+POSITION = {"mariadb": "SELECT @@gtid_binlog_pos;", "mysql": "SELECT REPLACE(@@GLOBAL.gtid_executed, '\\n', '');"}
 INSPECT = (
     "test -e {0}/config && echo there; test -e {0}/.coming/whole && echo whole; ls -A {0} 2>/dev/null | head -3"
 )
@@ -290,6 +292,8 @@ def restore_database(rebuilt: Rebuilt, name: str, rows: Sequence[Mapping[str, An
     note = find_note(data_states(live))
     unfinished = note is not None and note.phase not in notes.ENDED
     tables = 0 if unfinished else int(live.ask(in_place.seed_of(live), TABLES)[0][0])
+    if tables and note is None:
+        refuse_other_data(live, rows, source)
     if tables or (note and not unfinished):
         resume_backups(rebuilt, name)
         return f"has {tables} tables, and was not changed"
@@ -300,6 +304,25 @@ def restore_database(rebuilt: Rebuilt, name: str, rows: Sequence[Mapping[str, An
     assert request
     done: RestoreResult = in_place.replace_data(workspace, request, yes=True)
     return f"was restored to {done.result['to']}"
+
+
+def refuse_other_data(live: Live, rows: Sequence[Mapping[str, Any]], backup_node: str) -> None:
+    """Raise ClusterError if a database with tables lacks transactions that its backups have.
+
+    An application can create its tables in the new, empty database before the restore begins.
+    """
+    for _, goal in restore_points(rows, live.name)[:1]:
+        question = POSITION[live.database.engine]
+        reached = "".join(row[0] for row in live.ask(in_place.seed_of(live), question))
+        if not positions.reaches(reached, goal):
+            raise ClusterError(
+                "it already has tables, but not the data of its backups",
+                where=f"database {live.name}",
+                why=f"it is at position {reached or 'none'}, and the backups reach {goal}; "
+                "an application may have created the tables",
+                hint=f"to restore it and set these tables aside: cluster restore {live.name} --to cluster; "
+                f"to keep them and resume its backups: cluster exec -n {backup_node} -- rm {WAITING}/{live.name}",
+            )
 
 
 def best_request(

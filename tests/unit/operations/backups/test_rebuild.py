@@ -245,6 +245,7 @@ class Nodes:
     """Answers of the nodes of a recovered cluster, and the commands they got."""
 
     tables: int = 0
+    position: str = "7-1-50"
     note: Note | None = None
     rows: list[dict[str, Any]] = field(default_factory=list)
     refuses: str = ""  # the copy without later logs
@@ -256,6 +257,10 @@ class Nodes:
         """Run a command in place of SSH."""
         self.freed.append(command)
         return ssh.Answer("bak2", 0, "", "")
+
+    def ask(self, _node: str, sql: str) -> list[list[str]]:
+        """Answer a query in place of the database."""
+        return [[str(self.tables) if sql == rebuild.TABLES else self.position]]
 
     def planned(self, _host: Any, _name: str, asked: dict[str, str]) -> dict[str, Any]:
         """Return the plan of the backup node for a request."""
@@ -282,7 +287,7 @@ def nodes(
     monkeypatch.setattr(rebuild, "plan_on_node", commands.planned)
     monkeypatch.setattr(rebuild.in_place, "replace_data", commands.replace_data)
     monkeypatch.setattr(rebuild.in_place, "seed_of", lambda _live: "db1")
-    monkeypatch.setattr(rebuild.Live, "ask", lambda *_: [[str(commands.tables)]])
+    monkeypatch.setattr(rebuild.Live, "ask", commands.ask)
     monkeypatch.setattr(
         rebuild.filesets,
         "restore_in_place",
@@ -345,6 +350,16 @@ def test_a_database_with_tables_is_not_restored(nodes: tuple[Nodes, rebuild.Rebu
     assert "was not changed" in rebuild.restore(rebuilt, plain=True)["main"]
     assert commands.wishes == []
     assert commands.freed == [FREED, FILES_FREED]
+
+
+def test_tables_of_an_application_do_not_pass_for_the_data(nodes: tuple[Nodes, rebuild.Rebuilt]) -> None:
+    commands, rebuilt = nodes
+    commands.rows, commands.tables, commands.position = [FULL, LOG, NEXT, LAST], 3, "7-1-5"
+    with pytest.raises(ClusterError, match="not the data of its backups") as caught:
+        rebuild.restore(rebuilt, plain=True)
+    assert "cluster restore main --to cluster" in caught.value.hint
+    assert commands.wishes == []
+    assert commands.freed == [FILES_FREED], "the backups of the database stay paused"
 
 
 def test_a_finished_restore_is_not_repeated(nodes: tuple[Nodes, rebuild.Rebuilt]) -> None:
