@@ -1,6 +1,7 @@
 """cluster validate"""
 
 import json
+from dataclasses import asdict
 from pathlib import Path
 
 import click
@@ -17,9 +18,12 @@ def command(context: click.Context, cluster: Path, output: str) -> None:
 
     All problems are shown at once, one per line, in the format
     "FILE:LINE:COLUMN: FIELD: PROBLEM (SOLUTION)". Exit code 2 if there are any problems.
+
+    If the nodes are at several sites, a warning names each service that would stop with one site.
     """
     from cluster_cli.base.errors import Exit
     from cluster_cli.render.load import TopologyError
+    from cluster_cli.render.sites import site_risks
     from cluster_cli.render.workspace import Workspace
     from cluster_cli.security.secrets.operator_secrets import refuse_missing_secrets
     from cluster_cli.services.ntp import free_running
@@ -53,8 +57,12 @@ def command(context: click.Context, cluster: Path, output: str) -> None:
         context.exit(int(Exit.USAGE))
     if warning := free_running(workspace.topology):
         click.echo(f"warning: {warning}", err=True)
+    risks = site_risks(workspace.topology)
+    for risk in risks:
+        click.echo(f"warning: {risk}", err=True)
     if output == "json":
-        click.echo(json.dumps({"schema_version": 1, "valid": True, "problems": []}, indent=1))
+        document = {"schema_version": 1, "valid": True, "problems": [], "site_risks": list(map(asdict, risks))}
+        click.echo(json.dumps(document, indent=1))
     else:
         click.echo(
             f"{workspace.paths.topology} is valid: cluster {workspace.topology.name}, "

@@ -1,0 +1,49 @@
+"""Find the services that stop if all nodes of one site fail."""
+
+from collections.abc import Iterator
+from dataclasses import dataclass
+
+from cluster_cli.base.counts import count
+from cluster_cli.render.cluster import cluster_of
+from cluster_cli.topology.model import Topology
+
+
+@dataclass(frozen=True)
+class SiteRisk:
+    """A service that has too few nodes without one site.
+
+    Attributes:
+        service: The kind and name of the service, for example "database main".
+        remaining: The number of its nodes outside the site. Nodes without a site count as outside.
+        needed: The number of nodes that it needs.
+    """
+
+    site: str
+    service: str
+    remaining: int
+    needed: int
+
+    def __str__(self) -> str:
+        why = "all its nodes are there"
+        if self.remaining:
+            why = f"it needs {count(self.needed, 'node')}, and has {self.remaining} elsewhere"
+        return f"{self.service} stops if site {self.site} fails: {why}"
+
+
+def site_risks(topology: Topology) -> list[SiteRisk]:
+    """Return each service that would stop with a site, once per site. Empty if there are fewer than two sites."""
+    sites = sorted({node.site for node in topology.nodes.values() if node.site})
+    if len(sites) < 2:
+        return []
+    # A service can have several groups of nodes. The last one has its voters, which explain the most.
+    found = {(risk.site, risk.service): risk for site in sites for risk in risks_of(topology, site)}
+    return list(found.values())
+
+
+def risks_of(topology: Topology, site: str) -> Iterator[SiteRisk]:
+    """Yield a risk for each group of nodes that is too small without this site."""
+    lost = {name for name, node in topology.nodes.items() if node.site == site}
+    for group in cluster_of(topology).members():
+        remaining = len(set(group.nodes) - lost)
+        if remaining < group.needed <= len(group.nodes):
+            yield SiteRisk(site, group.title, remaining, group.needed)
