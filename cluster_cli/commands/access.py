@@ -23,11 +23,12 @@ from cluster_cli.commands.options import (
 def command(context: click.Context, cluster: str | None, output: str) -> None:
     """Manage who may log in to the nodes. Without a subcommand, list operators and certificates.
 
-    Operators are defined in the topology, under access.operators. Each has a role:
-    admin (root through sudo), operator (view, restart, reload, drain) or
-    read-only (view). An operator logs in either with a public key that is listed in
-    the topology, or with a short-lived SSH certificate from `cluster access grant`.
-    Granting a certificate changes nothing on the nodes, and it expires by itself.
+    Operators are the people listed under `access.operators` in the topology. Each has a role:
+    `admin` can become root with sudo; `operator` can view the state, and restart, reload or
+    drain services; `read-only` can only view the state. An operator logs in either with a
+    public key that is listed in the topology, or with a short-lived SSH certificate from
+    `cluster access grant`. Granting a certificate changes nothing on the nodes, and it expires
+    by itself.
 
     \b
     cluster access -C shop                                    list who may log in
@@ -71,7 +72,7 @@ def list_access(cluster: Path, output: str) -> None:
     "--for",
     "life",
     metavar="DURATION",
-    help="Lifetime of the certificate, such as 8h or 2d. Default: `access.life` in the topology.",
+    help="Lifetime of the certificate, such as `8h` or `2d`. Default: `access.life` in the topology.",
 )
 def grant(cluster: Path, name: str, key: Path, life: str | None) -> None:
     """Sign the public key of NAME, an operator in the topology, with the cluster's SSH certificate authority (CA).
@@ -115,13 +116,13 @@ def revoke(context: click.Context, cluster: Path, what: str, plain: bool) -> Non
     """Revoke SSH certificates. WHAT is the ID of a certificate, or the name of an operator or a node.
 
     For an operator, all of the operator's valid certificates are revoked. The command
-    adds the certificates to access.revoked in the topology, and applies that list
+    adds the certificates to `access.revoked` in the topology, and applies that list
     on every node. Open sessions stay open. To remove an operator, delete the name
     from the topology and run `cluster up`.
 
     Revoke a node if its machine was stolen. The other nodes then reject its
     certificate and its host key; the node gets new ones after a reinstallation.
-    Exit code 4 if a node is unreachable: the next `cluster up` applies the list there.
+    The exit code is 4 if a node is unreachable; the next `cluster up` applies the list there.
     """
     from cluster_cli.commands.show.run import show_errors
     from cluster_cli.operations.revocation import revoke as apply

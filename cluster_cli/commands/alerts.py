@@ -15,9 +15,14 @@ from cluster_cli.commands.options import cluster_argument, output_option
 def command(context: click.Context, cluster: Path, output: str) -> None:
     """List the alerts that are firing. An alert that several monitoring nodes report is listed once.
 
-    Silenced alerts, and alerts that another alert inhibits, are marked. Exit code
-    0 if no alert is firing, 1 if one is, 2 if the topology has no `monitoring`, 4 if no
-    monitoring node answers.
+    Silenced alerts, and alerts that another alert inhibits, are marked.
+
+    \b
+    Exit codes:
+      0  no alert is firing
+      1  an alert is firing
+      2  the topology has no `monitoring` section
+      4  no monitoring node answers
     """
     from cluster_cli.base.errors import Exit
     from cluster_cli.commands.show.alerts import alerts_text

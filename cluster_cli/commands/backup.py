@@ -10,7 +10,7 @@ from cluster_cli.commands.options import cluster_argument, cluster_option, outpu
 
 @click.group(name="backup", short_help="Make or test a backup, or print the recovery keys.")
 def command() -> None:
-    """Make and test backups now, in addition to the scheduled ones. To list them: cluster backups.
+    """Make and test backups now, in addition to the scheduled ones. To list backups, use `cluster backups`.
 
     \b
     cluster backup run -C shop                 everything: databases, caches, files, topology and secrets
@@ -28,9 +28,9 @@ def command() -> None:
 @plain_option
 @output_option
 def run(cluster: Path, database: str | None, full: bool, plain: bool, output: str) -> None:
-    """Make a backup of NAME on every backup node.
+    """Make a backup of NAME on every backup node (`backup.nodes` in the topology).
 
-    NAME is a database, a cache, an entry under backup.files, or `cluster` for the
+    NAME is a database, a cache, an entry under `backup.files`, or `cluster` for the
     cluster's own files: the topology, the secrets and the certificate authorities.
     Without NAME, the command backs up all of them.
 
@@ -56,7 +56,7 @@ def verify(cluster: Path, database: str | None, plain: bool, output: str) -> Non
 
     The command reads and verifies all data in the backup repository. Then it restores
     the newest backup to a temporary instance, and compares every row with a replica at
-    the same replication position. Exit code 1 if anything is damaged.
+    the same replication position. The exit code is 1 if anything is damaged.
     """
     from cluster_cli.operations.backups.runs import run_all
     from cluster_cli.render.workspace import Workspace
@@ -153,7 +153,7 @@ def keys(context: click.Context, cluster: Path, confirmed: bool, target: Path | 
     The output is called the recovery sheet. It has the addresses of the backup
     repositories, their keys, and the key that decrypts the backup of the topology and the
     secrets. Keep it on paper, away from the cluster and this machine. It is printed to a
-    terminal or written to a file, and never logged. The history records that it was printed.
+    terminal or written to a file, and never logged. `cluster history` records that it was printed.
 
     \b
     cluster backup keys --print -C shop                print to the terminal

@@ -16,11 +16,12 @@ from cluster_cli.commands.options import cluster_option, output_option
 def command(context: click.Context, cluster: Path, database: str | None, output: str) -> None:
     """List the backups of DATABASE, or all backups, on every backup node.
 
-    Instead of a database, you can name a cache, an entry under backup.files in the
-    topology, or `cluster` for the backups of the topology and the secrets.
+    Instead of a database, you can name a cache, an entry under `backup.files` in the topology,
+    or `cluster` for the backups of the topology and the secrets.
 
-    The list also shows which backups passed a restore test, which restores a backup and
-    compares every row with the source. Exit code 1 if a backup node does not answer.
+    The list also shows which backups passed a restore test. This test loads the backup into
+    a temporary instance, and compares every row with the running database. The exit code is 1
+    if a backup node does not answer.
     """
     from cluster_cli.base.errors import Exit
     from cluster_cli.commands.show.backups import document, tables

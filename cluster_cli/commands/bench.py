@@ -30,7 +30,9 @@ SHORTEST, LONGEST, MOST = 3, 300, 256  # the limits of --seconds, and the maximu
     show_default=True,
     help="Number of concurrent requests or transactions.",
 )
-@click.option("--path", metavar="PATH", default="/", show_default=True, help="Page that HTTP requests ask for.")
+@click.option(
+    "--path", metavar="PATH", default="/", show_default=True, help="URL path that the HTTP requests ask for."
+)
 @click.option("--only-load", is_flag=True, help="Do not reload the load balancer, and do not drain a server.")
 @click.option(
     "--clients-on",
@@ -59,10 +61,11 @@ def command(
 ) -> None:
     """Measure TARGET under load: throughput, latency, and failed requests. Without TARGET, list the targets.
 
-    The load continues while the load balancer is reloaded, and while a server is drained
-    and undrained. The result also shows how requests are distributed over the servers.
-    The command needs wrk for frontends, and sysbench for databases. Exit code 1 if more requests
-    fail than `slo` in the topology permits.
+    TARGET is a frontend of a load balancer, a web server or a database. The load continues
+    while the load balancer is reloaded, and while a server is drained (taken out of rotation)
+    and put back. The result also shows how requests are distributed over the servers. The
+    command needs wrk for frontends, and sysbench for databases. The exit code is 1 if more
+    requests fail than `slo.failed_requests` in the topology permits.
 
     \b
     cluster bench -C shop                              list what can be measured

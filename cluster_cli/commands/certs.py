@@ -21,11 +21,12 @@ from cluster_cli.commands.options import (
 @output_option
 @click.pass_context
 def command(context: click.Context, cluster: str | None, output: str) -> None:
-    """List and renew the certificates of the cluster's services. Without a subcommand, list them.
+    """List and renew the TLS certificates of the cluster's services. Without a subcommand, list the certificates.
 
-    `cluster up` creates them, and renews them in the last third of their lifetime.
-    The cluster's own certificate authority (CA) signs them. Import its root
-    certificate on clients that should trust them.
+    `cluster up` creates the certificates, and renews each one when it is due, which is in the
+    last third of its lifetime. The cluster's own certificate authority (CA) issues the
+    certificates. To make a client trust the services, import the root certificate of that CA on
+    the client.
 
     \b
     cluster certs -C shop                       list certificates and expiry dates
@@ -41,7 +42,7 @@ def command(context: click.Context, cluster: str | None, output: str) -> None:
 @output_option
 @click.pass_context
 def list_certs(context: click.Context, cluster: Path, output: str) -> None:
-    """List the certificates that are on the nodes. Exit code 1 if one needs attention."""
+    """List the certificates that are on the nodes. The exit code is 1 if one needs attention."""
     from cluster_cli.base.errors import Exit
     from cluster_cli.commands.show.certs import table
     from cluster_cli.nodes.collect import collect_all
@@ -87,8 +88,8 @@ def renew(
 ) -> None:
     """Renew the certificates called NAME, even if they are not due. Without NAME, renew all that are due.
 
-    The nodes create new keys. Services reload on one node at a time, and then the
-    certificates they serve are verified.
+    A certificate is due in the last third of its lifetime. The nodes create new private keys.
+    Services reload on one node at a time, and then the certificates they serve are verified.
 
     \b
     cluster certs renew -C shop                              renew all certificates that are due
@@ -116,7 +117,7 @@ def renew(
     context.exit(int(outcome.code))
 
 
-@command.command(short_help="Print the root certificate, which clients need to trust.")
+@command.command(short_help="Print the root CA certificate, for import on clients.")
 @cluster_argument
 def authority(cluster: Path) -> None:
     """Print the root certificate of the cluster's CA (PEM). Clients that trust it trust the services.
@@ -189,11 +190,14 @@ def browser(cluster: Path, days: int, passphrase_file: Path | None, file: Path) 
 )
 @click.argument("file", type=click.Path(dir_okay=False, path_type=Path))
 def take_offline(cluster: Path, passphrase_file: Path | None, file: Path) -> None:
-    """Write the private key of the root CA to FILE, encrypted with a passphrase, and remove it from the secrets.
+    """Move the private key of the root CA to FILE, encrypted with a passphrase.
 
-    All certificates stay valid, and the issuing CA continues to issue and renew them. Keep
-    FILE on offline storage. You need it to renew the issuing CA: about every sixteen
-    months, and when the cluster gets a new name or network to issue certificates for.
+    The key is removed from secrets.yml, the file with the cluster's passwords and keys.
+
+    All certificates stay valid. The issuing CA, which is an intermediate CA below the root,
+    continues to issue and renew certificates. Keep FILE on offline storage. You need FILE to
+    renew the issuing CA: about every sixteen months, and when the cluster gets a new name or
+    network to issue certificates for.
     """
     from cluster_cli.commands.show.passphrase import passphrase
     from cluster_cli.render.workspace import Workspace, command_line
@@ -212,7 +216,7 @@ def take_offline(cluster: Path, passphrase_file: Path | None, file: Path) -> Non
     click.echo(f"next: when it is needed again: {command_line(workspace, 'certs bring-online FILE')}", err=True)
 
 
-@command.command(name="bring-online", short_help="Move the private key of the root CA back to the secrets.")
+@command.command(name="bring-online", short_help="Move the private key of the root CA back to secrets.yml.")
 @cluster_option
 @click.option(
     "--passphrase-file",
@@ -221,7 +225,10 @@ def take_offline(cluster: Path, passphrase_file: Path | None, file: Path) -> Non
 )
 @click.argument("file", type=click.Path(exists=True, dir_okay=False, path_type=Path))
 def bring_online(cluster: Path, passphrase_file: Path | None, file: Path) -> None:
-    """Read the private key of the root CA from FILE, which `take-offline` wrote, and store it in the secrets."""
+    """Undo `cluster certs take-offline`: read the private key of the root CA from FILE.
+
+    The key is stored again in secrets.yml, the file with the cluster's passwords and keys.
+    """
     from cluster_cli.commands.show.passphrase import passphrase
     from cluster_cli.render.workspace import Workspace, short_path
     from cluster_cli.runs.run import noted

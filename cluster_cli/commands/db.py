@@ -50,9 +50,11 @@ def unfence(database: str | None, **rest: Any) -> None:
 @database_argument
 @operation_options
 def hold(node: str, database: str | None, **rest: Any) -> None:
-    """Stop NODE, a delayed replica or a standby, from applying changes of DATABASE.
+    """Stop NODE from applying the changes that it replicates from DATABASE.
 
-    Use it when a harmful statement, such as an accidental DROP TABLE, has not been applied
+    NODE must be listed under `delayed` or `standby` of the database in the topology.
+
+    Use the command when a harmful statement, such as an accidental DROP TABLE, has not been applied
     on NODE yet. The node still receives changes, but does not apply them until `cluster
     db release`, even after restarts and `cluster up`. `cluster status` shows that the node
     is held. DATABASE is required if NODE is a standby of several databases.
@@ -65,7 +67,7 @@ def hold(node: str, database: str | None, **rest: Any) -> None:
 @database_argument
 @operation_options
 def release(node: str, database: str | None, **rest: Any) -> None:
-    """Let NODE apply changes of DATABASE again, with the delay from the topology."""
+    """Undo `cluster db hold`: let NODE apply changes from DATABASE again, with its configured delay."""
     run_operation("release", database, {"node": node}, **rest)
 
 
@@ -77,10 +79,11 @@ def release(node: str, database: str | None, **rest: Any) -> None:
 def replace(node: str, database: str | None, by: str | None, **rest: Any) -> None:
     """Replace NODE, which is lost or no longer wanted, with one of the database's spare nodes.
 
-    The command swaps the two names in the topology and shows the difference. It
-    changes nothing else. `cluster up` then stops the server on NODE, copies the data
-    to the spare and updates the load balancers; `cluster plan` shows these changes
-    in advance. To undo it, swap the names again: NODE is now a spare.
+    Spare nodes are listed under `spares` of the database in the topology. The command swaps the
+    names of NODE and the spare in that file, and shows the changed lines. It changes nothing
+    else. `cluster up` then stops the server on NODE, copies the data to the spare and updates
+    the load balancers; `cluster plan` shows these changes in advance. To undo it, swap the
+    names again: NODE is now a spare.
 
     The command refuses to replace a node that takes the writes (run `cluster failover`
     or `switchover` first). It also refuses if NODE is unreachable from this machine while
@@ -103,8 +106,7 @@ def replace(node: str, database: str | None, by: str | None, **rest: Any) -> Non
 def shell(context: click.Context, cluster: Path, node: str | None, database: str | None) -> None:
     """Open the SQL client on a node of DATABASE over SSH, logged in as the database's root account.
 
-    The client also reads statements from standard input. The history records that a
-    shell was opened.
+    The client also reads statements from standard input. `cluster history` records that a shell was opened.
 
     \b
     cluster db shell main

@@ -14,11 +14,11 @@ from cluster_cli.commands.options import cluster_argument_if_any, output_option
 @output_option
 @click.pass_context
 def command(context: click.Context, cluster: Path | None, engine: str | None, output: str) -> None:
-    """Check this control machine: Python, Ansible, SSH, container engine, limits and disk.
+    """Check this machine: Python, Ansible, SSH, the container engine, kernel limits and disk space.
 
-    Without CLUSTER, the command also checks that this machine can run a lab. If your
+    Without CLUSTER, the command also checks that this machine can run a lab (a cluster of containers). If your
     cluster runs on existing machines, name it: the checks for a lab are then skipped.
-    Exit code 1 if a check failed; the output says how to fix each failure.
+    The exit code is 1 if a check failed; the output says how to fix each failure.
     """
     from cluster_cli.base.errors import Exit
     from cluster_cli.commands.show.run import check_table

@@ -20,8 +20,8 @@ if TYPE_CHECKING:
 def command(context: click.Context, cluster: Path, yes: bool, plain: bool, detail: "Detail") -> None:
     """Remove what `up` created. You must type the cluster's name to confirm.
 
-    Lab: removes the nodes, their volumes and their network. The node image, the
-    reports of past runs, and the secrets beside the topology are kept.
+    Lab: removes the nodes, their volumes and their network. The node image, the reports of past
+    runs, and the file with the cluster's passwords and keys (secrets.yml) are kept.
 
     Existing machines: removes the services, files and packages that `up` installed.
     Files that `up` replaced are restored, and services that ran before are started with

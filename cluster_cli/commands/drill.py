@@ -15,7 +15,12 @@ USUAL, LONGEST = 15, 45  # duration of a fault in seconds; it ends within a minu
 @click.command(short_help="Break something, and measure whether the cluster survives.")
 @click.argument("names", metavar="[DRILL]...", nargs=-1)
 @cluster_option
-@click.option("--all", "everything", is_flag=True, help="Run all drills that the cluster can survive.")
+@click.option(
+    "--all",
+    "everything",
+    is_flag=True,
+    help="Run all drills that the cluster is expected to survive, that is, those that do not need --force.",
+)
 @click.option(
     "--random", "number", metavar="NUMBER", type=click.IntRange(1, 1000), help="Run this many random drills."
 )
@@ -29,7 +34,7 @@ USUAL, LONGEST = 15, 45  # duration of a fault in seconds; it ends within a minu
     "--seconds",
     metavar="SECONDS",
     type=click.IntRange(5, LONGEST),
-    help="Duration of each fault. Default: 15, or as long as monitoring needs to notice it.",
+    help="Duration of each fault. Default: 15, or longer if monitoring needs more time to notice the fault.",
 )
 @click.option(
     "--clients-on",
@@ -61,16 +66,16 @@ def command(
     plain: bool,
     output: str,
 ) -> None:
-    """Cause a fault, and measure what clients notice. Without DRILL, list all drills.
+    """Run a drill: inject a fault, and measure what clients notice. Without DRILL, list all drills.
 
-    Test clients use every frontend and database during the fault. The result is compared
-    with `slo` in the topology. The fault ends by itself, even if this command is
-    killed. Exit code 1 if a drill did not meet the objectives, or if no drill could be
-    carried out and measured.
+    Test clients use every frontend and database during the fault. The result is compared with
+    the service level objectives (`slo` in the topology). The fault ends by itself, even if this
+    command is killed. The exit code is 1 if a drill did not meet the objectives, or if no drill
+    could be carried out and measured.
 
-    On existing machines, you must type the cluster's name to confirm. During the time
-    window `slo.drills` of the topology, you must confirm only if you use --force. A lab
-    never asks for confirmation.
+    On existing machines, you must type the cluster's name to confirm. During the maintenance
+    window that `slo.drills` in the topology defines, you must confirm only if you use --force.
+    A lab never asks for confirmation.
 
     \b
     cluster drill -C shop                              list the drills

@@ -13,7 +13,14 @@ from cluster_cli.commands.options import cluster_option, node_option, output_opt
 @click.command(name="exec", short_help="Run a command on all nodes, or on some.")
 @cluster_option
 @node_option
-@click.option("-g", "--group", metavar="ROLE", default="all", show_default=True, help="Only nodes with this role.")
+@click.option(
+    "-g",
+    "--group",
+    metavar="ROLE",
+    default="all",
+    show_default=True,
+    help="Only nodes with this Ansible role, such as `haproxy`.",
+)
 @click.option("--sudo/--no-sudo", default=True, help="Run as root (default), or as the SSH user.")
 @click.option(
     "--timeout",
@@ -36,7 +43,9 @@ def command(
     output: str,
     words: tuple[str, ...],
 ) -> None:
-    """Run a shell command on all nodes, or on the selected ones, in parallel. Exit code 1 if it failed on a node.
+    """Run a shell command on all nodes, or on the selected ones, in parallel.
+
+    The exit code is 1 if the command failed on any node.
 
     \b
     cluster exec -- uptime

@@ -15,21 +15,29 @@ LEAST, MOST = "1d", "90d"
 @cluster_argument
 @node_option
 @click.option(
-    "--within", metavar="DURATION", default="30d", show_default=True, help=f"Forecast period, {LEAST} to {MOST}."
+    "--within",
+    metavar="DURATION",
+    default="30d",
+    show_default=True,
+    help=f"How far to look ahead, from `{LEAST}` to `{MOST}`.",
 )
 @output_option
 @click.pass_context
 def command(context: click.Context, cluster: Path, nodes: tuple[str, ...], within: str, output: str) -> None:
     """Predict when disks or memory will be full, or databases and load balancers will run out of connections.
 
-    The table shows the expected time, its 90 % interval, and what to change. A forecast
-    needs seven days of history in Prometheus; if the values are too irregular, the
-    command says so.
+    For each resource, the table shows when it is expected to run out, the 90 % prediction
+    interval of that time, and what to change. A forecast needs seven days of history in
+    Prometheus; if the values are too irregular, the command says so.
 
-    Exit code 0 if no limit is expected to be reached in the period, or if no forecast is
-    possible; 1 if a limit is expected to be reached; 4 if no monitoring node answers. The
-    exit code is also 1 if the command itself fails. To tell the two apart, use -o json:
-    after a failure, the document has the key `error`.
+    \b
+    Exit codes:
+      0  nothing is expected to run out, or no forecast is possible
+      1  a resource is expected to run out, or the command itself failed
+      4  no monitoring node answers
+
+    To tell the two causes of exit code 1 apart, use `-o json`: if the command failed, the
+    output has the key `error`.
     """
     from cluster_cli.base.errors import Exit
     from cluster_cli.commands.show.forecast import table

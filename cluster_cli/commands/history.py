@@ -25,19 +25,24 @@ if TYPE_CHECKING:
 @click.option(
     "--verify", "verify_history", is_flag=True, help="Check that no record was edited, removed or moved."
 )
-@click.option("--nodes", "with_nodes", is_flag=True, help="With --verify: compare with the records on the nodes.")
+@click.option(
+    "--nodes",
+    "with_nodes",
+    is_flag=True,
+    help="With --verify: also compare the history with the digests in the systemd journals of the nodes.",
+)
 @output_option
 @click.pass_context
 def command(
     context: click.Context, cluster: Path, last: int, verify_history: bool, with_nodes: bool, output: str
 ) -> None:
-    """List the past runs of a cluster on this control machine, newest first.
+    """List the commands that were run on a cluster from this machine, newest first.
 
-    Each record contains the digest of the previous record, and the digests of the run's
-    journal and report. --verify reports the first record whose digests do not match,
-    with exit code 5. Every run also writes the digest of the newest record to the systemd
-    journals of the nodes. With --nodes, the command compares the history with those
-    digests, and so detects records that were removed from its end.
+    The history reveals tampering: each record contains the digest of the previous record, and
+    the digests of the run's event log and report. --verify reports the first record whose
+    digests do not match, with exit code 5. Every run also writes the digest of the newest
+    record to the systemd journals of the nodes. With --nodes, the command compares the history
+    with those digests, and so detects records that were removed from its end.
 
     \b
     cluster history shop --last 5

@@ -45,7 +45,7 @@ from cluster_cli.base.topology_file import FILE_NAME
 @click.option(
     "--ssh-key",
     type=click.Path(exists=True, dir_okay=False, path_type=Path),
-    help="With --from: private SSH key for the login. Default: the keys that ssh uses.",
+    help="With --from: the private SSH key to log in with. Default: the keys that `ssh` uses.",
 )
 def command(
     directory: Path,
@@ -59,8 +59,12 @@ def command(
 ) -> None:
     """Write a commented topology.yml to DIRECTORY, together with a JSON Schema for editors.
 
-    With --from, the command instead fetches the topology, the secrets and the certificate
-    authorities of a running cluster into a new DIRECTORY. The nodes are not changed.
+    The topology file describes the cluster: its nodes, and the services that run on them.
+    In a lab, the nodes are containers on this machine.
+
+    With --from, the command instead fetches the topology, the secrets (passwords and keys) and
+    the certificate authorities of a running cluster into a new DIRECTORY. The nodes are not
+    changed.
 
     \b
     cluster init shop --from admin@10.0.0.11 --recovery-sheet sheet

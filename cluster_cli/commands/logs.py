@@ -19,9 +19,9 @@ from cluster_cli.commands.options import cluster_argument, node_option, output_a
     metavar="TIME",
     default="-10min",
     show_default=True,
-    help="Start time as for journalctl, such as -1h or today.",
+    help="Start time, in the format of journalctl, such as `-1h` or `today`.",
 )
-@click.option("--until", metavar="TIME", default="", help="End time as for journalctl. Default: now.")
+@click.option("--until", metavar="TIME", default="", help="End time, in the format of journalctl. Default: now.")
 @click.option("--security", is_flag=True, help="Only logins, sudo and configuration changes.")
 @click.option("-f", "--follow", is_flag=True, help="Show new records until Ctrl-C.")
 @output_as("one line of JSON for each log record")
@@ -37,8 +37,9 @@ def command(
 ) -> None:
     """Show the logs of all nodes, or of the selected ones, sorted by time.
 
-    The logs come from a node that collects the logs of all nodes (`logs` in the topology).
-    If there is no such node, they come from the systemd journal of each node.
+    If the topology has a `logs` section, all nodes send their logs to the nodes listed there,
+    and the command reads the logs from one of those. Otherwise, it reads the systemd journal of
+    each node.
 
     \b
     cluster logs -s keepalived --since -1h

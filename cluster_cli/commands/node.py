@@ -60,10 +60,10 @@ def command() -> None:
 @change_options
 @click.pass_context
 def drain(context: click.Context, /, nodes: tuple[str, ...], **options: Any) -> None:
-    """Stop sending new requests to NODE, for example to repair it. Its weight is kept for later.
+    """Stop sending new requests to NODE, for example to repair it. Its load balancing weight is kept.
 
-    Requests that have begun are completed. Clients with a session on the node (`sticky`)
-    stay there. A drained load balancer gives its virtual IPs to another one, which ends
+    Requests that have begun are completed. Clients that have a sticky session on the node
+    continue to use it. A drained load balancer gives its virtual IPs to another one, which ends
     open connections. The node stays drained until `cluster node undrain`.
 
     The command refuses to drain a node that takes the writes of a database or cache, or
@@ -83,13 +83,13 @@ def drain(context: click.Context, /, nodes: tuple[str, ...], **options: Any) -> 
 @change_options
 @click.pass_context
 def undrain(context: click.Context, /, nodes: tuple[str, ...], **options: Any) -> None:
-    """Let NODE, which was drained, serve clients again with its previous weight."""
+    """Undo `cluster node drain`: let NODE serve clients again, with its previous load balancing weight."""
     from cluster_cli.commands.node_changes import Options, change_drained
 
     context.exit(change_drained(nodes, Options.of(context, options), drained=False))
 
 
-@command.command(short_help="Add nodes, with the services of a similar one.")
+@command.command(short_help="Add nodes, optionally with the services of an existing node.")
 @click.argument("nodes", nargs=-1, metavar="NODE...", shell_complete=node_names)
 @click.option(
     "--like",
@@ -103,7 +103,11 @@ def undrain(context: click.Context, /, nodes: tuple[str, ...], **options: Any) -
     metavar="ADDRESS",
     help="Address of the first new node. Further nodes get the next addresses. Not needed in a lab.",
 )
-@click.option("--site", metavar="SITE", help="Site of the new node. Default: the site of the --like node.")
+@click.option(
+    "--site",
+    metavar="SITE",
+    help="Location of the new node, such as a rack or a datacenter. Default: the site of the --like node.",
+)
 @click.option(
     "--inventory",
     type=click.Path(exists=True, path_type=Path),
@@ -122,7 +126,7 @@ def add(
     inventory: Path | None,
     **options: Any,
 ) -> None:
-    """Add NODE to the cluster. In a lab, it is created.
+    """Add NODE to the cluster. In a lab, its container is created.
 
     --like does not copy settings that belong to one machine: addresses, interfaces, routes,
     host key, SSH host, `take_over` and `drained`. The new node gets no traffic before its
@@ -164,9 +168,9 @@ def remove(context: click.Context, /, nodes: tuple[str, ...], **options: Any) ->
     stay stopped, so that they do not claim the cluster's virtual IPs. A machine that does
     not answer is left as it is; the command names the services that remain on it.
 
-    The command refuses to remove a node that takes the writes of a database or cache, may
-    have the last copy of its data, or is needed for a majority. To replace a database node
-    with a spare node, use `cluster db replace` first.
+    The command refuses to remove a node that takes the writes of a database or cache, that may
+    have the only remaining copy of a service's data, or that a service needs for its quorum. To
+    replace a database node with a spare node, use `cluster db replace` first.
 
     \b
     cluster node remove web3
@@ -213,8 +217,8 @@ def replace(
     takes its writes. Then the services are installed on the new machine, which copies the
     data of databases, caches, coordination services and shares from the other nodes. All
     other data of the old machine is lost; the command warns if that includes logs or
-    metrics collected from the whole cluster. NODE serves clients again after its
-    services were tested. You must type its name to confirm.
+    metrics collected from the whole cluster. NODE serves clients again after its services have
+    been tested. You must type the node's name to confirm.
 
     Lab: the container is deleted and created again.
 

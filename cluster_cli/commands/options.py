@@ -200,7 +200,7 @@ def output_as(scripts: str) -> Callable[[Function], Function]:
         default="table",
         callback=store_format,
         is_eager=True,
-        help=f"Output format: table, or json for scripts ({scripts}).",
+        help=f"Output format: `table`, or `json` for scripts ({scripts}).",
     )
 
 
@@ -218,7 +218,8 @@ node_argument = click.argument("node", shell_complete=node_names)
 full_option = click.option(
     "--full",
     is_flag=True,
-    help="Run every role on every node. Default: skip a role if neither its settings nor the node have changed.",
+    help="Run every Ansible role on every node. Default: skip a role if neither its settings nor the state of "
+    "the node have changed since the last successful `up`.",
 )
 plain_option = click.option("--plain", is_flag=True, help="Print plain progress lines, even on a terminal.")
 yes_option = click.option("-y", "--yes", is_flag=True, help="Do not ask for confirmation.")

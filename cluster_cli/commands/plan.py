@@ -29,7 +29,8 @@ if TYPE_CHECKING:
     multiple=True,
     metavar="STAGE",
     type=StageChoice(stage_names),
-    help="Only this stage, such as database, or one of your playbooks. Can be repeated.",
+    help="Plan only this stage. A stage is one step of `up`, such as `database` or `web`, or an entry under "
+    "`playbooks` in the topology. Can be repeated.",
 )
 @click.option("--diff", is_flag=True, help="Show the diff of every change.")
 @full_option
@@ -54,14 +55,21 @@ def command(
     nodes. The diff of each change follows. On a terminal, the diffs are shown only if
     they fit on the screen, or with --diff.
 
-    The command also lists services in use that `up` would replace, stop or block,
-    and how to keep them.
+    Existing machines may already run services that `cluster` did not set up. The command lists
+    those that `up` would replace, stop, or block with the firewall. For each, it says what to
+    add to the topology to keep the service.
 
-    Exit codes: 0 no changes, 3 changes, 1 a task failed, 2 invalid topology, 4 a node
-    is unreachable, 75 another run is active.
-
-    The plan of a new node is incomplete: files from packages cannot be compared
+    The plan for a new node is incomplete: files from packages cannot be compared
     before the packages are installed.
+
+    \b
+    Exit codes:
+      0   nothing would change
+      1   a task failed
+      2   the topology is invalid
+      3   something would change
+      4   a node is unreachable
+      75  another run is active on this cluster
     """
     from dataclasses import asdict
 

@@ -1,4 +1,4 @@
-"""Generate the pages under docs/reference, the dashboards of Grafana, and the lists of stages from the code.
+"""Generate the pages under docs/reference, the Grafana dashboards, and the lists of stages from the code.
 
 `python -m cluster_cli.commands.reference` writes them. A test fails if they are out of date.
 """
@@ -32,7 +32,9 @@ For completion and hover text in an editor, start the file with
 [{file}]({file}) beside it. `<name>` stands for a name you choose, `[]` for the entries of a list.
 
 Names consist of lower-case letters, digits and "-", begin with a letter, and have at most 40 characters.
-Durations are numbers with `ms`, `s`, `m`, `h` or `d`, such as `500ms` or `2s`."""
+Durations are numbers with `ms`, `s`, `m`, `h` or `d`, such as `500ms` or `2s`. Sizes are written like `512m` or
+`2g`. A "name of a secret" refers to an entry in the encrypted file [secrets.yml](../how-to/secrets.md). The
+*control machine* is the machine on which you run `cluster`."""
 # These examples together form one valid topology. Those of the other sections come from the full template.
 EXAMPLES = {
     "node_defaults": "node_defaults: {site: rack1, ssh: {port: 2222}}",
@@ -181,7 +183,7 @@ def type_name(field: Field) -> str:
     if field.get("type") == "object":
         return f"map to: {type_name(map_values(field))}"
     if "$comment" in field:
-        return re.sub("^((a|an|the|usable) )+", "", str(field["$comment"])).partition(" (")[0]
+        return re.sub("^((a|an|the|usable|valid) )+", "", str(field["$comment"])).partition(" (")[0]
     if field.get("type") == "integer":
         ends = [field[end] for end in ("minimum", "maximum") if end in field]
         return " to ".join(["number", *map(str, ends)]).replace("number to", "number from") if ends else "number"

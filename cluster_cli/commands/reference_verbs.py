@@ -14,6 +14,9 @@ INTRO = """\
 command has no other argument, `-C` can be omitted. If you name no cluster, the first of these that exists is used:
 the environment variable `CLUSTER_TOPOLOGY`, `./topology.yml`, `./inventories/lab/topology.yml`.
 
+A *lab* is a cluster whose nodes are containers on this machine. The *control machine* is the machine on which you
+run `cluster`. The *secrets* are the cluster's passwords and keys. A *run* is one execution of a command.
+
 Results go to standard output; progress, hints and errors go to standard error. Every command has `-h`. See also
 [exit codes](exit-codes.md), [environment variables](environment.md) and the [topology file](topology.md)."""
 COMPLETION = """\

@@ -12,10 +12,15 @@ from cluster_cli.commands.options import cluster_argument, output_option
 @click.option(
     "--run", "name", metavar="RUN", help="Name of a run, from `cluster history`. Default: the last `up`."
 )
-@click.option("-w", "--write", type=click.Path(dir_okay=False, path_type=Path), help="Copy the HTML file here.")
+@click.option(
+    "-w", "--write", type=click.Path(dir_okay=False, path_type=Path), help="Copy the HTML report to this file."
+)
 @output_option
 def command(cluster: Path, name: str | None, write: Path | None, output: str) -> None:
-    """Print the path of a run's report, a single HTML file that you can share. With -o json, print the report.
+    """Print the path of the report of a past run, such as the last `cluster up`.
+
+    The report is a single HTML file that you can share. With `-o json`, the command prints
+    the content of the report instead of its path.
 
     \b
     cluster report shop                  print the path

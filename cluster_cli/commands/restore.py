@@ -60,7 +60,9 @@ if TYPE_CHECKING:
     metavar="NODE",
     help="Backup node to restore from. Default: the first one; with --node, the one with the latest data.",
 )
-@click.option("--discard", "discard", is_flag=True, help="Delete the separate instance that --to scratch created.")
+@click.option(
+    "--discard", "discard", is_flag=True, help="Delete the separate instance that `--to scratch` created."
+)
 @click.option("--undo", "undo", is_flag=True, help="Return to the data from before the restore.")
 @click.option(
     "--delete-previous",
@@ -99,37 +101,37 @@ def command(
     caches, the topology and the secrets.
 
     For a database, choose the target with --to, --node or --table. DATABASE can also be
-    the name of a cache or of an entry under backup.files, or `cluster` for the topology
+    the name of a cache or of an entry under `backup.files`, or `cluster` for the topology
     and the secrets.
 
     --at gives the point in time: a date and time, or a GTID position (for MySQL, a
-    GTID set as in @@gtid_executed). With --before-query, the point in time is just before
+    GTID set as in `@@gtid_executed`). With --before-query, the point in time is just before
     the statement that matches a regular expression; case does not matter. Exactly one
     statement must match: --dry-run lists all that do, with their times and positions.
 
-    --to scratch creates a separate instance on the backup node, and does not change the
+    `--to scratch` creates a separate instance on the backup node, and does not change the
     running database. The instance listens on a Unix socket until you delete it with
     --discard.
 
-    --to cluster restores in place: it replaces the data of the running database on all of
+    `--to cluster` restores in place: it replaces the data of the running database on all of
     its nodes. The database stays in use until the restored data is on the first node. Then
     it is unavailable: briefly with Galera, otherwise until all nodes have copied the data.
     You must type the database's name to confirm. The nodes keep the previous data: --undo
     returns to it, and --delete-previous deletes it. If the command is interrupted, repeat
     it to continue.
 
-    Files and caches are restored either to a new directory on this machine (--into
-    DIRECTORY), or to their original paths on the nodes (--to cluster). With --to cluster,
-    existing files are moved aside, and a cache stops briefly. The topology and the secrets
-    can only be restored with --into.
+    Files and caches are restored either to a new directory on this machine (`--into
+    DIRECTORY`), or to their original paths on the nodes (`--to cluster`). With `--to cluster`,
+    existing files are moved aside, and a cache stops briefly. The topology and the secrets can
+    only be restored with --into.
 
     --node restores one node of the running database, for example after its disk was
     lost or its data became corrupt. The node gets the latest backup and the binary logs,
     and then replicates the remaining changes from the other nodes, which stay in use. If
-    the node takes writes, first move them with `cluster switchover`. As with --to cluster,
+    the node takes writes, first move them with `cluster switchover`. As with `--to cluster`,
     you can repeat an interrupted command, and use --undo and --delete-previous.
 
-    --table restores one table under the name TABLE_restored_TIME, without foreign keys and
+    --table restores one table under the name `TABLE_restored_TIME`, without foreign keys and
     triggers. The existing table is not changed.
 
     \b

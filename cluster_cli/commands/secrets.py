@@ -23,7 +23,7 @@ def command(context: click.Context, cluster: str | None, output: str) -> None:
     """List, show and change the cluster's passwords and keys. Without a subcommand, list them without values.
 
     `cluster up` creates missing secrets. They are stored encrypted in secrets.yml, in the
-    directory of the topology. Back up this file and its key. The key is in
+    directory of the topology. Back up this file and its encryption key. That key is in
     ~/.config/cluster/NAME/vault-key, unless CLUSTER_VAULT_KEY_FILE names another key file
     or a program that prints the key.
 
@@ -62,8 +62,7 @@ def list_secrets(cluster: Path, output: str) -> None:
 def show(cluster: Path, name: str) -> None:
     """Print the value of the secret NAME, and nothing else, to standard output.
 
-    There is no confirmation, even on a terminal. The history records that the
-    secret was shown, and to whom.
+    There is no confirmation, even on a terminal. `cluster history` records that the secret was shown, and to whom.
 
     \b
     cluster secrets show stats_password -C shop | wl-copy
@@ -131,11 +130,12 @@ def rotate(context: click.Context, cluster: Path, name: str, keep_old: bool, pla
 @command.command(short_help="Encrypt the secrets file with another key.")
 @cluster_argument
 def rekey(cluster: Path) -> None:
-    """Create a new key and encrypt the secrets with it. The values do not change, and no node is contacted.
+    """Encrypt the secrets file (secrets.yml) with a new key. The secrets keep their values; no node is contacted.
 
-    Use it if somebody may have seen the key; then also rotate the secrets. If the command
-    is interrupted, run it again: the secrets stay readable. Copy the new key to other
-    control machines, to CI and to your backup.
+    Use this command if somebody may have seen the encryption key; then also replace the secrets
+    with `cluster secrets rotate`. If the command is interrupted, run it again: the secrets stay
+    readable. Copy the new key to other machines that manage the cluster, to CI and to your
+    backup.
 
     The old key is kept next to the new one, so that other files encrypted with it stay
     readable, such as the private key of a certificate that you supplied.

@@ -16,8 +16,8 @@ from cluster_cli.commands.options import cluster_option, node_argument
 def command(context: click.Context, cluster: Path, node: str, words: tuple[str, ...]) -> None:
     """Open a shell on NODE, or run COMMAND there, over the SSH connection that Ansible uses.
 
-    The host key is checked. The exit code is that of the shell. The history records the
-    connection and the command.
+    The host key is checked. The exit code is that of the remote shell. The connection and the
+    command are recorded in `cluster history`.
 
     \b
     cluster ssh lb1

@@ -25,8 +25,7 @@ from cluster_cli.commands.options import cluster_argument, output_option
 def command(context: click.Context, cluster: Path, watch: bool, every: float, output: str) -> None:
     """Show which node holds each virtual IP, and the state of servers, databases, services and clocks.
 
-    The state comes from the running services, not from the topology. Exit code 1 if
-    there is a problem.
+    The state comes from the running services, not from the topology. The exit code is 1 if there is a problem.
 
     \b
     cluster status shop                     show the state once

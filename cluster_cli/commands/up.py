@@ -29,15 +29,15 @@ if TYPE_CHECKING:
     multiple=True,
     metavar="STAGE",
     type=StageChoice(lambda: ["lab", *stage_names()]),
-    help="Only this stage, such as database, or one of your playbooks. Can be repeated. `--only lab` just creates "
-    "the containers of a lab.",
+    help="Run only this stage. A stage is one step of `up`, such as `database` or `web`, or an entry under "
+    "`playbooks` in the topology. `--only lab` just creates the containers of a lab. Can be repeated.",
 )
 @click.option(
     "--restore-from",
     "store",
     metavar="STORE",
-    help="Rebuild a lost cluster from a backup repository or its copy: a directory, sftp:USER@HOST:PATH, or "
-    "s3:https://HOST/BUCKET/PREFIX.",
+    help="Rebuild a lost cluster from this backup repository, or from a copy of one: a directory, "
+    "`sftp:USER@HOST:PATH`, or `s3:https://HOST/BUCKET/PREFIX`.",
 )
 @click.option(
     "--recovery-sheet",
@@ -65,7 +65,7 @@ if TYPE_CHECKING:
     "-y",
     "--yes",
     is_flag=True,
-    help="Do not ask: replace services in use, and remove lab nodes as with --remove-nodes.",
+    help="Do not ask for confirmation. Implies --replace-services and --remove-nodes.",
 )
 @full_option
 @plain_option
@@ -90,17 +90,26 @@ def command(
 ) -> None:
     """Create the cluster, or apply changes to its topology file; then test every node, and write a report.
 
-    In a lab, missing nodes are created. You can run the command at any time: it
-    changes only what differs from the topology, and continues an interrupted run.
+    In a lab (a cluster of containers on this machine), missing nodes are created. You can run
+    the command at any time: it changes only what differs from the topology, and continues an
+    interrupted run.
 
-    Exit codes: 0 success, 1 a task failed, 2 invalid topology, 4 a node is
-    unreachable (the other nodes were configured), 5 verification failed, 6 services in use
-    would be replaced without consent, 75 another run is active, 130 interrupted.
+    \b
+    Exit codes:
+      0    success
+      1    a task failed
+      2    the topology is invalid
+      4    a node is unreachable; the other nodes were configured
+      5    a test of the nodes failed
+      6    existing services would be replaced, and you did not agree
+      75   another run is active on this cluster
+      130  the run was interrupted
 
-    With --restore-from, CLUSTER is a new directory. The topology, the secrets, the files of
-    nodes and the databases are restored from a backup repository, with the keys on the
-    recovery sheet. Existing data is not changed. If the command is interrupted, repeat it
-    to continue.
+    With --restore-from, the command rebuilds a lost cluster, and CLUSTER is a new directory.
+    The topology, the secrets (passwords and keys), the databases and the backed-up files are
+    restored from a backup repository. You need the recovery sheet, which is the list of keys
+    that `cluster backup keys --print` prints. Existing data is not changed. If the command is
+    interrupted, repeat it to continue.
 
     \b
     cluster up shop                        apply everything

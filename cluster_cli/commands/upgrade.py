@@ -19,7 +19,9 @@ from cluster_cli.commands.options import (
 @click.argument("packages", nargs=-1, metavar="[PACKAGE]...")
 @click.option("--all", "everything", is_flag=True, help="Install all updates. Default: only security updates.")
 @click.option(
-    "--release", type=LazyChoice(releases), help="Upgrade to this Debian release, for example trixie (Debian 13)."
+    "--release",
+    type=LazyChoice(releases),
+    help="Upgrade to this Debian release, for example `trixie` (Debian 13).",
 )
 @node_option
 @click.option("--dry-run", "dry", is_flag=True, help="Only show the plan.")
@@ -29,7 +31,7 @@ from cluster_cli.commands.options import (
 @output_option
 @click.pass_context
 def command(context: click.Context, /, **options: Any) -> None:
-    """Install security updates, named packages or a new Debian release, while clients are served.
+    """Install security updates, named packages or a new Debian release, while the cluster stays in service.
 
     First, the command shows the plan: the versions now and afterwards, the order of the
     nodes, and what clients will notice. You must type the cluster's name to start.

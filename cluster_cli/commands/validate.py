@@ -17,9 +17,10 @@ def command(context: click.Context, cluster: Path, output: str) -> None:
     """Check the topology file without contacting any node.
 
     All problems are shown at once, one per line, in the format
-    "FILE:LINE:COLUMN: FIELD: PROBLEM (SOLUTION)". Exit code 2 if there are any problems.
+    "FILE:LINE:COLUMN: FIELD: PROBLEM (SOLUTION)". The exit code is 2 if there are any problems.
 
-    If the nodes are at several sites, a warning names each service that would stop with one site.
+    If the nodes are at several sites, the command also warns about each service that
+    would not survive the loss of one site.
     """
     from cluster_cli.base.errors import Exit
     from cluster_cli.render.load import TopologyError

@@ -28,7 +28,7 @@ if TYPE_CHECKING:
     metavar="ROLE",
     multiple=True,
     type=LazyChoice(role_names),
-    help="Only this role, such as haproxy. Can be repeated.",
+    help="Test only this Ansible role, such as `haproxy`. Can be repeated.",
 )
 @click.option(
     "--junit",
@@ -51,8 +51,8 @@ def command(
 ) -> None:
     """Test every node as its clients see it, and change nothing.
 
-    The command runs the testinfra tests of every role on every node that has it, in
-    parallel. Exit code 5 if a test fails.
+    For each node, the command runs the testinfra tests of the Ansible roles that the node has.
+    The nodes are tested in parallel. The exit code is 5 if a test fails.
     """
     import shutil
 

@@ -1,4 +1,4 @@
-"""Alerting and recording rules of Prometheus."""
+"""Prometheus alerting and recording rules."""
 
 from collections.abc import Iterable
 from dataclasses import dataclass, field
@@ -17,6 +17,8 @@ class Alert:
 
     Attributes:
         expr: A PromQL expression. Each series in its result is one alert.
+        summary: One sentence about the problem. `<name>` in it is replaced by the label `name`, and `<value>` and
+            `<duration>` by the value of the series.
         seconds: How long a series must be in the result before its alert fires.
     """
 
@@ -56,7 +58,7 @@ def urgent_seconds(monitoring: Monitoring) -> int:
 
 
 def rate_window(monitoring: Monitoring) -> str:
-    """Return the time range over which rates are computed: at least ten measurements."""
+    """Return the PromQL time range over which rates are computed. It covers at least ten scrapes."""
     return f"{NOT_URGENT * urgent_seconds(monitoring)}s"
 
 
@@ -65,7 +67,7 @@ REACHED = "on (instance) max by (instance) (up) == 1"
 
 
 def absent(metric: str, label: str, names: Iterable[str]) -> str:
-    """Return PromQL with one result for each of the label values `names` that has no series with the value 1."""
+    """Return PromQL that has a result for each name in `names` for which no series `metric{label=name}` is 1."""
     return " or ".join(
         f'label_replace(absent({metric}{{{label}="{name}"}} == 1), "{label}", "{name}", "", "")' for name in names
     )

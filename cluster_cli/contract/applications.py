@@ -21,7 +21,7 @@ def application_listeners(topology: Topology, managed: set[tuple[str, int]]) -> 
 
 
 def foreign_backends(topology: Topology, managed: set[tuple[str, int]]) -> Iterator[Listener]:
-    """Yield the ports of backends, except for the (node, port) pairs in `managed`."""
+    """Yield the ports of load balancer backends, except for the (node, port) pairs in `managed`."""
     for path, _, backend in backends(topology):
         for node, port in backend.node_ports:
             if (node, port) not in managed:

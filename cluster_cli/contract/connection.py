@@ -15,7 +15,16 @@ SSH_PORT = 22
 
 @dataclass(frozen=True)
 class Access:
-    """Paths on the control machine that connections need, as text."""
+    """What Ansible needs from the control machine (the machine that runs `cluster`) to connect to the nodes.
+
+    Attributes:
+        topology: The path of the topology file.
+        secrets: The path of the encrypted secrets file.
+        known_hosts: The path of the cluster's own known_hosts file.
+        sockets: The directory for SSH control sockets.
+        lab_key: The path of the private SSH key for lab nodes, which are containers on the control machine.
+        admin_keys: The public SSH keys that may log in as the admin user.
+    """
 
     topology: str
     secrets: str
@@ -37,7 +46,7 @@ class Access:
         )
 
 
-NO_PATHS = Access("", "", "", "", "")  # for results that depend only on the topology
+NO_PATHS = Access("", "", "", "", "")  # for callers that need no paths, such as validation
 
 
 def ssh_of(topology: Topology, node: Node) -> Ssh:
@@ -47,7 +56,7 @@ def ssh_of(topology: Topology, node: Node) -> Ssh:
 
 
 def ssh_options(access: Access, ssh: Ssh, *, is_lab: bool) -> list[str]:
-    """Return the options of all SSH connections. Host keys are always checked, against the cluster's own file."""
+    """Return the options for all SSH connections. Host keys are always checked against `access.known_hosts`."""
     options = [
         f"UserKnownHostsFile={access.known_hosts}",
         "GlobalKnownHostsFile=/dev/null",

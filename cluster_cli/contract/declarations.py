@@ -12,16 +12,16 @@ from cluster_cli.topology.sources import Sources
 
 @dataclass(frozen=True)
 class Listener:
-    """A port of a node that a program listens on.
+    """A port on which a program listens on a node. The firewall rules and port conflict checks use it.
 
     Attributes:
         path: The field of the topology that sets the port.
         description: The name of the service, for messages.
-        process: The name of the process, as ss(8) shows it. Empty for software that the cluster does not manage,
-            and which therefore may not be running.
-        sources: The networks that may connect to the port; empty if it is only used over loopback.
+        process: The name of the process, as ss(8) shows it. It is empty for software that the cluster does not
+            manage; such software might not be running.
+        sources: The networks that may connect to the port; empty if the port is only used over loopback.
         address: The address that the program listens on; None for all addresses of the node.
-        limited: Whether the firewall limits the connections from each source.
+        limited: Whether the firewall limits the rate of new connections from each source address.
         destination: If the program listens on several addresses, the only one that the sources may connect to.
     """
 
@@ -42,9 +42,9 @@ class Listener:
         return self.process != ""
 
     def collides(self, other: "Listener") -> bool:
-        """Return whether two programs cannot listen at the same time, because they use the same port and address.
+        """Return whether this listener and `other` conflict, because they use the same port and address.
 
-        Two load balancers on the same node never collide here, because a separate rule reports them.
+        The result is False for two load balancers on one node, because a separate validation rule reports them.
         """
         same_port = (self.node, self.port, self.protocol) == (other.node, other.port, other.protocol)
         if self.path[0] == other.path[0] == "load_balancers" and self.path[1] != other.path[1]:
@@ -56,7 +56,7 @@ class Listener:
 
 @dataclass(frozen=True)
 class Certificate:
-    """A certificate of a service on a node, in certificate_files.folder(name).
+    """A TLS certificate that a service needs on a node. It is stored in `certificate_files.folder(name)`.
 
     Attributes:
         names: The DNS names in the certificate, in addition to those of the node.
@@ -65,7 +65,7 @@ class Certificate:
         group: The Unix group that can read the key, besides root.
         combined: Whether the service needs combined.pem, which has both the chain and the key.
         source: Where the certificate comes from: the cluster's CA, files that the operator supplies, or ACME.
-        files: Only for the source "files": the paths of the certificate and the key, relative to the topology.
+        files: Only if `source` is "files": the paths of the certificate and the key, relative to the topology.
     """
 
     name: str
@@ -80,17 +80,21 @@ class Certificate:
 
 @dataclass(frozen=True)
 class SecretDeclaration:
-    """A declaration of a secret, or of a family of secrets. The secrets file has the values.
+    """A password or key that a service needs, or a family of them, such as one password for each account.
+
+    The values are not part of the declaration: they are in the encrypted secrets file.
 
     Attributes:
-        name: The name. For a family it has placeholders, such as `<account>` (security/secrets/declared.py).
+        name: The name of the secret. The name of a family has placeholders, such as `<account>` (see
+            security/secrets/declared.py).
         what: The purpose of the secret. It can use the same placeholders as the name.
-        make: Returns a new value.
-        needed: Returns the names of the secrets that a topology needs.
+        make: Generates a new value for the secret.
+        needed: Returns the names of the secrets of this declaration that a topology needs.
         stages: The stages that install the secret on the nodes. Each step of a rotation runs them.
         fixed: Why the secret cannot be rotated; empty if it can. To allow rotation, the service must accept the
-            old and the new value at the same time. The secret lookup returns both with `valid=true`.
-        instead: What to do if a secret that cannot be rotated has leaked.
+            old and the new value at the same time. The Ansible lookup `cluster.core.secret` returns both values if
+            it is called with `valid=true`.
+        instead: Advice for the user on what to do if a secret that cannot be rotated has leaked.
     """
 
     name: str
@@ -104,7 +108,7 @@ class SecretDeclaration:
 
 @dataclass(frozen=True)
 class Target:
-    """Metrics that a node serves to Prometheus, on its management address, over TLS.
+    """A Prometheus scrape target. The node serves its metrics over TLS, on its management address.
 
     Attributes:
         job: The name of the job in Prometheus.
@@ -124,7 +128,7 @@ class RestartableUnit:
     """A systemd unit that operators may restart.
 
     Attributes:
-        check: The command that checks the unit's configuration.
+        check: The command that validates the unit's configuration before a restart; empty if there is none.
     """
 
     unit: str

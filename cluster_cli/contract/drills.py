@@ -1,15 +1,15 @@
-"""The targets of `cluster drill`: services whose nodes can take over from each other."""
+"""The targets of `cluster drill`, which injects faults into redundant services and measures the effect."""
 
 from collections.abc import Sized
 from dataclasses import dataclass
 
 from cluster_cli.contract.members import Document, Members
 
-MAJORITY = 3  # the smallest number of voters that keeps a majority when one of them fails
+MAJORITY = 3  # the smallest number of voting nodes that tolerates the failure of one of them
 
 
 def too_few(voters: Sized, kind: str) -> str:
-    """Return a message if the voters would lose their majority with one failure; otherwise an empty string.
+    """Return a message if there are too few voting nodes to tolerate one failure; otherwise an empty string.
 
     Args:
         kind: What the message calls the voters, for example "nodes".
@@ -19,16 +19,18 @@ def too_few(voters: Sized, kind: str) -> str:
 
 @dataclass(frozen=True)
 class DrillTarget:
-    """A service of which one node can fail.
+    """A service into whose nodes a drill can inject faults.
 
     Attributes:
         name: The name in the format "KIND/NAME", for example "database/main".
-        members: The service's groups of nodes. Faults are caused on the nodes of the first group.
+        members: The service's groups of nodes. Faults are injected into the nodes of the first group.
         unit: The systemd unit of the service's server.
         port: The port of the server; 0 if it has none.
-        needs_force: Why the service would not survive the failure of a node; empty if it would.
+        needs_force: Why the service does not tolerate the failure of a node, so that its drills need `--force`;
+            empty if the service tolerates it.
         only_process: Whether to omit the faults that affect a whole node, because another target covers them.
-        clients_wait: Whether clients lose nothing even while all nodes are down, because they wait.
+        clients_wait: Whether the service tolerates the failure of all its nodes, because its clients queue their
+            data until a node is back.
         data: The directory with the service's data; empty if it writes none.
         configuration: The configuration file, which a drill can corrupt; empty if there is none.
         certificate: The name of the certificate that clients verify; empty if there is none.
@@ -47,12 +49,12 @@ class DrillTarget:
 
     @property
     def nodes(self) -> tuple[str, ...]:
-        """Return the nodes that can fail."""
+        """Return the nodes into which faults can be injected."""
         return self.members[0].nodes
 
     @property
     def tolerates(self) -> int:
-        """Return how many nodes can fail at the same time."""
+        """Return how many simultaneous node failures the service tolerates."""
         return len(self.nodes) if self.clients_wait else min(group.may_fail for group in self.members)
 
     def active(self, document: Document) -> str | None:

@@ -1,4 +1,4 @@
-"""Frontends that load balancers get for a service, each with a backend of the same name."""
+"""Frontends that a service, such as a database, adds to a load balancer so that clients can reach it."""
 
 from collections.abc import Iterable, Iterator
 from typing import Literal
@@ -11,7 +11,7 @@ from cluster_cli.topology.problems import FieldPath, Problem, did_you_mean
 
 
 class ServiceFrontend(Frontend):
-    """A frontend for the clients of a service. The frontend has the same name as its backend, `backend`.
+    """A frontend for the clients of a service. The field `backend` names both the frontend and its backend.
 
     Attributes:
         balancer: The name of the load balancer that gets the frontend.
@@ -39,8 +39,8 @@ def with_service_frontends(topology: Topology, declared: Iterable[ServiceFronten
 def with_frontend(balancer: LoadBalancer, frontend: ServiceFrontend) -> LoadBalancer:
     """Return the load balancer with a frontend and its backend.
 
-    If the load balancer has exactly one virtual IP, the frontend listens only on that address. A node of the
-    service may also be a load balancer, and then already uses the port on its own address.
+    If the load balancer has exactly one virtual IP, the frontend listens only on that address. This avoids a port
+    conflict on a load balancer node that also runs the service, which listens on the node's own address.
     """
     vips, name = balancer.virtual_ips, frontend.backend
     here = frontend.model_copy(update={"address": vips[0].address if len(vips) == 1 else None})
@@ -53,7 +53,7 @@ def with_frontend(balancer: LoadBalancer, frontend: ServiceFrontend) -> LoadBala
 
 
 def port_field(balancer: str, name: str, frontend: Frontend) -> FieldPath:
-    """Return the field that sets the port of a frontend."""
+    """Return the path of the topology field that sets the port of a frontend."""
     if isinstance(frontend, ServiceFrontend):
         return frontend.port_field
     return ("load_balancers", balancer, "frontends", name, "bind")

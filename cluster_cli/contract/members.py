@@ -1,19 +1,19 @@
-"""The members of a service: the nodes that do the same work, and what the absence of one of them means."""
+"""The redundant nodes of a service, and the consequences of taking one of them out of service."""
 
 from collections.abc import Callable, Iterable, Mapping, Sized
 from dataclasses import dataclass, field
 from typing import Any
 
-Document = Mapping[str, Any]  # the status document
+Document = Mapping[str, Any]  # the status document, which `cluster status -o json` prints
 
 
 def majority(nodes: Sized) -> int:
-    """Return how many of these nodes are a majority."""
+    """Return the smallest number of these nodes that is a majority."""
     return len(nodes) // 2 + 1
 
 
 def answers(document: Document, node: str) -> bool:
-    """Return whether a node answered, and runs all its units."""
+    """Return whether a node is reachable and all its systemd units are active."""
     row = document["nodes"][node]
     return bool(row["reachable"]) and all(state == "active" for state in row["units"].values())
 
@@ -25,29 +25,31 @@ def nothing_to_copy(_document: Document) -> int:
 
 @dataclass(frozen=True, eq=False)
 class Members:
-    """Nodes that do the same work, so that the others continue without one of them.
+    """A group of nodes that do the same work, so that the service continues if one of them is down.
 
     A service can have several such groups, for example the nodes with its data and those that vote.
 
     Attributes:
         kind: The kind of service, for messages, for example "cache".
         name: The name of the service, for example "sessions".
-        needed: How many nodes must work; 0 if clients do not need them, or if another group counts them.
+        needed: How many of the nodes must work for the service to be available. It is 0 if clients do not need
+            these nodes, or if another group of the service already states the requirement.
         works: Returns whether a node works, from the status document. By default, a node works if it answers and
             all its units run.
         one_at_a_time: Whether nodes must install security updates one at a time, in a group of up to 16 nodes.
             If false, a quarter of the nodes may update together when the update window is short.
         copies: Whether each node has a full copy of the data.
-        to_copy: Returns how many items, such as files, have not yet reached all nodes.
-        state: Only for a service in which one node takes the writes: the keys that lead to its entry in the status
-            document. The entry has `primary`, which names that node, and optionally `writable`.
-            `cluster switchover NAME` must be able to move the writes.
+        to_copy: Returns how many items, such as files, have not yet been replicated to all nodes.
+        state: Only for a service in which one node takes the writes: the path of keys to the service's entry in
+            the status document, for example ("databases", "main"). The entry has the key `primary`, which names
+            that node, and optionally `writable`. Such a service must support `cluster switchover NAME`.
         addresses: The virtual IPs that the nodes share. A drained node gives them up.
         balanced: Whether load balancers send requests to the nodes. A drained node gets none.
-        noticed: For each node, what clients notice while it is changed, apart from writes and virtual IPs moving.
+        noticed: For each node, a description of what clients notice while the node is upgraded. It need not
+            mention that writes or virtual IPs move to another node.
         lost: For each node, a description of the data that exists only on its disk.
-        instead: The hint to show if the topology would be invalid without a node, whose name replaces "{node}".
-            By default, the hint is to add another node.
+        instead: The hint to show if removing a node would make the topology invalid. "{node}" in the hint is
+            replaced by the node's name. By default, the hint is to add another node.
         leaves_first: Whether a lab node must leave the service before its container is deleted.
     """
 
@@ -69,17 +71,17 @@ class Members:
 
     @property
     def title(self) -> str:
-        """Return the name for messages."""
+        """Return the kind and the name for messages, for example "cache sessions"."""
         return f"{self.kind} {self.name}"
 
     @property
     def may_fail(self) -> int:
-        """Return how many nodes can fail at a time."""
+        """Return how many simultaneous node failures the group tolerates."""
         return len(self.nodes) - max(1, self.needed)
 
     @property
     def is_drainable(self) -> bool:
-        """Return whether clients leave a drained node."""
+        """Return whether draining a node moves its clients to other nodes."""
         return self.balanced or bool(self.addresses)
 
     def working(self, document: Document) -> frozenset[str]:
@@ -87,7 +89,7 @@ class Members:
         return frozenset(node for node in self.nodes if self.works(document, node))
 
     def row(self, document: Document) -> Mapping[str, Any]:
-        """Return the service's entry in the status document, to which `state` leads; empty without `state`."""
+        """Return the service's entry in the status document, at the path `state`; empty if `state` is not set."""
         found: Mapping[str, Any] = document if self.state else {}
         for key in self.state:
             found = found[key]
@@ -108,7 +110,7 @@ class Members:
 
 
 def by_name(declared: Iterable[Members]) -> dict[str, tuple[Members, ...]]:
-    """Return the groups of each service by its name."""
+    """Return the groups of nodes, by the name of their service."""
     found: dict[str, tuple[Members, ...]] = {}
     for group in declared:
         found[group.name] = (*found.get(group.name, ()), group)
@@ -116,5 +118,5 @@ def by_name(declared: Iterable[Members]) -> dict[str, tuple[Members, ...]]:
 
 
 def fixed_number(field_name: str) -> str:
-    """Return the hint for `Members.instead` if the number of nodes in a field must stay the same."""
+    """Return the hint for `Members.instead` if the number of nodes in a topology field is fixed."""
     return f"replace it in `{field_name}` by another node, run `cluster up`, then repeat this command"

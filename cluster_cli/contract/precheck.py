@@ -7,8 +7,8 @@ from typing import Any
 from cluster_cli.base.node_programs import source
 from cluster_cli.topology.model import Topology
 
-Answers = Mapping[str, Mapping[str, Any]]  # by node
-Accepted = Mapping[str, Collection[str]]  # the values of each secret that are valid now
+Answers = Mapping[str, Mapping[str, Any]]  # the output of the program, by node
+Accepted = Mapping[str, Collection[str]]  # the valid values of each secret; there are two during a rotation
 
 
 @dataclass(frozen=True)
@@ -16,9 +16,11 @@ class Precheck:
     """A program that runs on all nodes, and a function that decides from its output whether the run can begin.
 
     Attributes:
-        program: A module of `cluster_node` that imports no other one. Its function `main` prints JSON.
+        program: A module of `cluster_node` that imports no other module of that package. Its function `main`
+            prints JSON.
         arguments: Returns the program's arguments for a node.
-        check: Gets the output of all nodes, and raises ClusterError if the run would fail or lose data.
+        check: Receives the output of all nodes and the valid secrets, and raises ClusterError if the run would
+            fail or lose data.
     """
 
     program: str

@@ -1,4 +1,4 @@
-"""Probes of all frontends: monitoring nodes connect to them in the same way as clients."""
+"""Blackbox probes of the frontends: monitoring nodes connect to each frontend as a client would."""
 
 from collections import Counter
 from collections.abc import Iterator
@@ -67,7 +67,7 @@ def probes(topology: Topology) -> Iterator[Probe]:
 
 
 def probes_of(topology: Topology, node: str) -> tuple[Probe, ...]:
-    """Return the probes of a monitoring node; none if it is not on the clients' network."""
+    """Return the probes that a monitoring node runs; none if the node is not in the `service` network."""
     unreachable = separate_network(topology, "service") is not None and node not in separate_addresses(
         topology, "service"
     )
@@ -84,16 +84,17 @@ def client_addresses(topology: Topology, balancer: LoadBalancer, frontend: Front
 
 
 def can_be_probed(frontend: Frontend, backend: Backend | None) -> bool:
-    """Return whether the exporter can use a frontend. It supports neither the PROXY protocol nor gRPC."""
+    """Return whether the blackbox exporter can probe a frontend. It cannot speak the PROXY protocol or gRPC."""
     if frontend.accept_proxy or (backend and backend.protocol == "grpc"):
         return False
     return frontend.mode == "http" or accepts_empty_connections(backend)
 
 
 def accepts_empty_connections(backend: Backend | None) -> bool:
-    """Return whether the servers of a backend accept connections without data, as the load balancer's checks do.
+    """Return whether the servers of a backend tolerate connections that close without sending data.
 
-    Databases do not: they log each such connection as a failed login (MariaDB's documentation, "log_warnings").
+    They do if the load balancer checks them with such connections. Databases do not: they log each such connection
+    as a failed login (MariaDB's documentation, "log_warnings").
     """
     return backend is not None and backend.check.type in (None, "tcp") and backend.check.port is None
 
@@ -118,7 +119,8 @@ def probe_settings(
 def health_request(topology: Topology, frontend: Frontend, backend: Backend | None) -> tuple[str, str, list[int]]:
     """Return (path, Host header, valid status codes) for the health page of the servers, if they have one.
 
-    Otherwise any status other than a server error is valid, because the pages of the application are unknown.
+    If they have none, the probe requests "/" and accepts any status except a server error, because the pages of
+    the application are unknown.
     """
     if frontend.redirect or backend is None:
         return "/", "", [PERMANENT_REDIRECT]
@@ -140,7 +142,7 @@ def tls_settings(frontend: Frontend, address: IPAddress) -> Vars:
 
 
 def own_requests(topology: Topology) -> float:
-    """Return the maximum rate of requests that probes send to a backend. A higher rate comes from clients."""
+    """Return the most requests per second that probes send to one backend. Any more must come from clients."""
     monitoring = topology.monitoring
     if monitoring is None:
         return 0

@@ -1,4 +1,4 @@
-"""Variables of package repositories."""
+"""Ansible variables for the APT repositories in the topology."""
 
 from pathlib import Path
 from typing import Any
@@ -28,7 +28,7 @@ def repository_vars(access: Access, name: str, repository: Repository) -> dict[s
 
 
 def grafana_repository(topology: Topology, node: str) -> str:
-    """Return the name of the repository for Grafana on a node; empty if there is none."""
+    """Return the name of the APT repository from which a node installs Grafana; empty if there is none."""
     monitoring = topology.monitoring
     if not monitoring or not monitoring.grafana or node not in monitoring.grafana_nodes:
         return ""

@@ -1,4 +1,4 @@
-"""Backends of several load balancers, which may have the same name."""
+"""Helpers for alerts that must tell apart backends with the same name in different load balancers."""
 
 from collections import Counter
 
@@ -6,7 +6,7 @@ from cluster_cli.topology.model import Topology
 
 
 def of_balancer(topology: Topology, vector: str) -> str:
-    """Return PromQL that adds the label `balancer` to metrics of load balancers, by their node."""
+    """Return PromQL that adds the label `balancer` to each series of `vector`, based on the series' node."""
     for name, balancer in topology.load_balancers.items():
         vector = f'label_replace({vector}, "balancer", "{name}", "instance", "{"|".join(balancer.nodes)}")'
     return vector

@@ -1,4 +1,4 @@
-"""What a service can declare. Every function is pure; an omitted field declares nothing."""
+"""`Service` has the declarations of one service, and `Cluster` gives access to those of all services."""
 
 from __future__ import annotations
 
@@ -38,7 +38,7 @@ class Role:
 
     Attributes:
         units: The systemd units that must run.
-        metrics: The paths of files in which the role provides metrics, in Prometheus's text format.
+        metrics: The paths of the files to which the role's programs write metrics, in Prometheus's text format.
     """
 
     name: str
@@ -49,13 +49,15 @@ class Role:
 
 
 def nothing(*_: object) -> tuple[()]:
-    """Declare nothing."""
+    """Return an empty tuple. This is the default for the functions of a `Service`."""
     return ()
 
 
 @dataclass(frozen=True, eq=False)
 class Service:
     """All declarations of a service. A service is a stage of `cluster up`, with a playbook of the same name.
+
+    Most fields are pure functions of the topology. Omit the fields that the service does not need.
 
     `rules`, `listeners` and `members` are also called for invalid topologies, which may name unknown nodes.
 
@@ -64,20 +66,30 @@ class Service:
         title: The title that `cluster up` shows. The names of the playbook's plays must begin with it.
         roles: The names of the roles, in the order in which they are applied.
         on_node: Returns the service's roles on a node.
-        on_node_last: Returns the roles that depend on the node's other roles, which it gets as an argument.
+        on_node_last: Like `on_node`, for roles that depend on the node's other roles. It is called last, and
+            receives those other roles as its third argument.
         rules: The validation rules that need only the topology.
         rules_on_all: The validation rules that need the declarations of all services.
-        members: Returns the service's groups of nodes, and what the loss of a node means for each. All commands
-            that change nodes use them.
+        members: Returns the service's groups of nodes, and what the loss of a node means for each. Commands such
+            as `cluster upgrade` and `cluster node` use the groups to decide whether a node may be taken out of
+            service.
         frontends: Returns the frontends to add for the service's clients, on load balancers in the topology.
-        log_files: Returns the logs that a node has outside the journal, as (service, path) pairs.
+        listeners: Returns the ports on which the service listens. The firewall opens them.
+        certificates: Returns the TLS certificates that the service needs on a node.
+        secrets: The passwords and keys that the service needs.
+        metrics: Returns the targets that Prometheus scrapes.
+        alerts: Returns the service's alerting rules.
+        operable: Returns the systemd units on a node that operators may restart.
+        log_files: Returns the log files that the service writes on a node, as (service, path) pairs. Logs in the
+            systemd journal are not listed.
         snapshots: Returns the snapshots of the service's data that are backed up.
-        drills: Returns what `cluster drill` can break.
+        drills: Returns the targets into which `cluster drill` can inject faults.
+        status: The service's parts of the output of `cluster status`.
         precheck: Checks the nodes before a run changes them.
         stop_if_removed: The units to stop on a node that no longer has the service.
         may_fail: Whether a run continues after this service's stage failed.
-        together: Whether the nodes decide jointly which of them starts first. If so, a run that is limited to one
-            node can fail.
+        together: Whether the nodes decide jointly which of them starts first. If so, the stage may not succeed on
+            a single node, so error hints suggest repeating it on all nodes.
     """
 
     name: str
@@ -147,7 +159,7 @@ class Cluster:
         return (unit for service in self.services for unit in service.operable(self.topology, node))
 
     def log_files(self, node: str) -> Iterator[tuple[str, str]]:
-        """Yield the logs of a node besides its journal."""
+        """Yield the log files of a node, as (service, path) pairs."""
         return (file for service in self.services for file in service.log_files(self.topology, node))
 
 
@@ -159,7 +171,7 @@ def managed_listeners(topology: Topology, services: Services) -> tuple[Listener,
 
 
 def metrics_listeners(topology: Topology, services: Services) -> Iterator[Listener]:
-    """Yield the ports of metrics, which the monitoring nodes can use."""
+    """Yield the ports that serve metrics. Only the monitoring nodes may connect to them."""
     if topology.monitoring is None:
         return
     address_of = traffic_addresses(topology, "management")
@@ -174,7 +186,7 @@ def metrics_listeners(topology: Topology, services: Services) -> Iterator[Listen
 
 @cached_per_topology
 def listeners(topology: Topology, services: Services) -> tuple[Listener, ...]:
-    """Return all ports, those of applications last."""
+    """Return all ports: first those of the cluster's services, then those of applications."""
     managed = managed_listeners(topology, services)
     ports = {(listener.node, listener.port) for listener in managed if listener.protocol == "tcp"}
     return (*managed, *application_listeners(topology, ports))

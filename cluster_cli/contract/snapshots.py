@@ -1,4 +1,4 @@
-"""Snapshots of a service's data, which are backed up, tested and restored together with the files of nodes."""
+"""Snapshots of a service's data. They are backed up and restored like the entries of `backup.files`."""
 
 from collections.abc import Iterable
 
@@ -8,11 +8,11 @@ from cluster_cli.topology.problems import FieldPath
 
 
 class Snapshots(FileSet):
-    """Snapshots of a service. Any of its nodes can write one. A restore replaces the data on all of them.
+    """How to back up a service. Any of its nodes can write a snapshot; a restore replaces the data on all nodes.
 
     Attributes:
         name: The name of the backup, as in `cluster restore NAME`. It must differ from the names of all databases.
-        place: The path of the service in the topology. Its last element is the name.
+        place: The path of the service's entry in the topology, for example ("caches", "sessions").
         paths: The files and directories that hold the data.
         units: The systemd units to stop during a restore, in this order.
         packages: The packages that a backup node needs for the restore test.
@@ -28,8 +28,8 @@ class Snapshots(FileSet):
                              compare the values, and print {"entries": number in the snapshot, "compared": number}.
       put DIRECTORY TARGET   On a node of the service: create new `paths` below TARGET from the snapshot.
 
-    A step that fails exits with a non-zero code, and its last line on stderr gives the reason. The only privilege
-    of `write` is to read all files. `prove` runs as an unprivileged account.
+    A step that fails exits with a non-zero code, and its last line on stderr gives the reason. `write` may read
+    all files, but has no other privilege. `prove` runs as an unprivileged account.
     """
 
     name: str
@@ -49,7 +49,7 @@ def with_snapshots(topology: Topology, declared: Iterable[Snapshots]) -> Topolog
 
 
 def known_nodes(topology: Topology, snapshots: Snapshots) -> Snapshots:
-    """Return the snapshots without nodes that are not in the topology. The service's own rules report those."""
+    """Return the snapshots without nodes that are not in the topology. Validation reports such nodes."""
     nodes = tuple(node for node in dict.fromkeys(snapshots.nodes) if node in topology.nodes)
     return snapshots.model_copy(update={"nodes": nodes})
 

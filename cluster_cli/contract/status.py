@@ -12,7 +12,7 @@ from cluster_cli.topology.model import Topology
 
 @dataclass(frozen=True)
 class Answers:
-    """The answers of all nodes to the questions, which are the shell commands of `Status.questions`.
+    """The results of the "questions" on all nodes. A question is a named shell command from `Status.questions`.
 
     Attributes:
         outcomes: The outcome of each command, by node and then by the name of the question.
@@ -25,7 +25,7 @@ class Answers:
     at: datetime
 
     def to(self, question: str) -> dict[str, Outcome]:
-        """Return the answers to a question by node; an empty one for a node that was not asked."""
+        """Return the outcome of a question on each node; `NOT_RUN` for a node that was not asked."""
         return {node: row.get(question, NOT_RUN) for node, row in self.outcomes.items()}
 
     def group(self, role: str) -> tuple[Host, ...]:
@@ -52,7 +52,7 @@ def no_rows(_part: Any) -> tuple[()]:
 
 @dataclass(frozen=True)
 class Status:
-    """A part of the status document.
+    """A service's part of the status document, which `cluster status -o json` prints.
 
     Attributes:
         part: The key of this part in the document.
@@ -70,5 +70,5 @@ class Status:
 
 
 def reachable(document: Mapping[str, Any]) -> dict[str, bool]:
-    """Return which nodes answered, from the status document."""
+    """Return for each node whether it is reachable, according to the status document."""
     return {name: row["reachable"] for name, row in document["nodes"].items()}

@@ -4,8 +4,8 @@ from collections.abc import Iterable
 
 from cluster_cli.contract.service import Role
 
-# Units are sorted by their role, in this order, both in settings on nodes and in `cluster status`. Do not change
-# the order: that would change the settings of the exporters, and restart them.
+# Units are sorted by their role, in this order, both in configuration files on nodes and in `cluster status`.
+# Do not change the order: that would change the configuration of the Prometheus exporters, and restart them.
 ROLE_ORDER = (
     "ntp",
     "haproxy",
@@ -16,7 +16,7 @@ ROLE_ORDER = (
     "galera",
     "garbd",
     "group_replication",
-    "doorbell",  # the health check of a database, which load balancers request
+    "doorbell",  # the HTTP health check service on database nodes, which load balancers query
     "backup_source",
     "backup_files",
     "logs",
@@ -38,7 +38,7 @@ def units(roles: Iterable[Role]) -> tuple[str, ...]:
 
 
 def position(role: str, unit: str) -> int:
-    """Return the position of a unit among those of its node."""
+    """Return the sort key of a unit."""
     if unit in AFTER_ROLES:
         return len(ROLE_ORDER) + AFTER_ROLES.index(unit)
     return ROLE_ORDER.index(role) if role in ROLE_ORDER else len(ROLE_ORDER) + len(AFTER_ROLES)

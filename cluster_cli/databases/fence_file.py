@@ -16,7 +16,7 @@ TEXTS = {
 
 
 def refuse_half_restored(live: Live) -> None:
-    """Raise ClusterError during a restore of the whole database, when no node may accept writes."""
+    """Raise ClusterError if the whole database is being restored, because all nodes must then stay read-only."""
     for answer in live.on_all(live.nodes, lambda node: live.run(node, notes.QUESTION)).values():
         note = notes.parse_answer(answer.out)
         if note and not note.node and note.phase in notes.SHUT:
@@ -46,7 +46,7 @@ def run_on_nodes(live: Live, nodes: Sequence[str], command: str, text: str) -> N
     answers = {node: live.run(node, command, stdin=text) for node in nodes}
     if failures := [f"{node}: {answer.err.strip()}" for node, answer in answers.items() if answer.rc != 0]:
         raise refused(
-            "the fence could not be changed on all nodes",
+            "the file that makes the server read-only could not be written or removed on some nodes",
             "; ".join(failures),
             "make the node reachable, then run this again",
         )

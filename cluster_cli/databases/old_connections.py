@@ -1,6 +1,6 @@
 """Close connections to a server that load balancers keep from before a reload.
 
-After a reload, the old processes of haproxy serve their open connections, which can last for days. Only the master
+After a reload, the old haproxy processes serve their open connections, which can last for days. Only the master
 socket reaches these processes (haproxy's management guide, section 9.4). They refuse `shutdown sessions server`.
 """
 

@@ -1,1 +1,1 @@
-"""A run of Ansible: its events, progress, history and report."""
+"""An Ansible run: its events, progress, history and report."""

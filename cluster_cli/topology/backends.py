@@ -65,7 +65,9 @@ class Backend(Model):
         description="Whether a safe request that exceeds `server_timeout` is retried on another server. Default: "
         "true if `server_timeout` is set, otherwise false.",
     )
-    connect_timeout: Milliseconds = Field(default=500, description="Timeout of connections to a server.")
+    connect_timeout: Milliseconds = Field(
+        default=500, description="Time limit for establishing a connection to a server."
+    )
     server_timeout: Milliseconds = Field(
         default=60_000, description="Longest time until a server begins its response to a request."
     )

@@ -38,15 +38,15 @@ class Schedule(Model):
     binlogs: BinlogInterval = Field(
         default=MINUTE,
         description="Interval at which backup nodes download the binary logs of a database. If all nodes of the "
-        "database fail, the writes since the last download are lost.",
+        "database are lost, the writes since the last download are lost.",
     )
     proof: Calendar = Field(
         default="*-*-* 03:30",
-        description="Schedule of test restores. A test restore loads the newest backup into a temporary instance, "
+        description="Schedule of restore tests. A restore test loads the newest backup into a temporary instance, "
         "and compares every row.",
     )
     files: Calendar = Field(default="*-*-* 02:00", description="Schedule of the backups of files.")
-    jitter: Jitter = Field(default=10 * MINUTE, description="Maximum random delay of backups and test restores.")
+    jitter: Jitter = Field(default=10 * MINUTE, description="Maximum random delay of backups and restore tests.")
 
 
 class Keep(Model):
@@ -84,10 +84,21 @@ class FileSet(Model):
 class Overdue(Model):
     """Age at which `cluster status` reports a backup as overdue."""
 
-    copies: Age = Field(default=2 * DAY, description="Maximum age of the last full or incremental backup.")
-    binlogs: Age = Field(default=15 * MINUTE, description="Maximum time since the last download of binary logs.")
-    proof: Age = Field(default=2 * DAY, description="Maximum age of the last successful test restore.")
-    files: Age = Field(default=2 * DAY, description="Maximum age of the last backup of a node's files.")
+    copies: Age = Field(
+        default=2 * DAY,
+        description="Age of the last full or incremental backup at which `cluster status` and an alert report it "
+        "as overdue.",
+    )
+    binlogs: Age = Field(
+        default=15 * MINUTE,
+        description="Time since the last download of binary logs after which the download is reported as overdue.",
+    )
+    proof: Age = Field(
+        default=2 * DAY, description="Age of the last successful restore test at which it is reported as overdue."
+    )
+    files: Age = Field(
+        default=2 * DAY, description="Age of the last backup of a node's files at which it is reported as overdue."
+    )
 
 
 class Backup(Model):
@@ -107,7 +118,9 @@ class Backup(Model):
     )
     keep: Keep = Field(default_factory=Keep, description="How long backups are kept.")
     overdue: Overdue = Field(default_factory=Overdue, description="When backups are reported as overdue.")
-    compression: Literal["off", "auto", "max"] = Field(default="auto", description="Compression level of restic.")
+    compression: Literal["off", "auto", "max"] = Field(
+        default="auto", description="Compression level that restic, the backup program, uses."
+    )
     megabytes_per_second: Annotated[int, Field(ge=1, le=100_000, strict=True)] | None = Field(
         default=None,
         description="Maximum rate at which a backup reads data on a database node. Default: no limit.",
@@ -124,8 +137,8 @@ class DatabaseBackup(Model):
     enabled: bool = Field(default=True, description="Whether the database is backed up.")
     nodes: NodeList | None = Field(
         default=None,
-        description="Backup nodes that back up this database. Default: all backup nodes. All databases of one "
-        "backup node must have the same engine.",
+        description="Backup nodes that back up this database. Default: all backup nodes. All databases that one "
+        "backup node backs up must have the same engine.",
     )
     full: Calendar | None = Field(
         default=None, description="Schedule of full backups. Default: `backup.schedule.full`."
@@ -138,5 +151,5 @@ class DatabaseBackup(Model):
         description="Interval at which backup nodes download the binary logs. Default: `backup.schedule.binlogs`.",
     )
     proof: Calendar | None = Field(
-        default=None, description="Schedule of test restores. Default: `backup.schedule.proof`."
+        default=None, description="Schedule of restore tests. Default: `backup.schedule.proof`."
     )

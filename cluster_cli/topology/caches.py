@@ -47,9 +47,9 @@ class Cache(Model):
     )
     port: Port | None = Field(
         default=None,
-        description="Port of the servers, and of the load balancer. Default: 6379; for memcached, 11211.",
+        description="Port of the servers, and of the load balancer. Default: 6379, or 11211 for memcached.",
     )
-    memory: Size = Field(default="1g", description="Maximum size of the data (maxmemory).")
+    memory: Size = Field(default="1g", description="Maximum size of the data (`maxmemory`).")
     eviction: Literal[
         "noeviction",
         "allkeys-lru",
@@ -61,7 +61,7 @@ class Cache(Model):
         "volatile-ttl",
     ] = Field(
         default="noeviction",
-        description="Which keys are deleted when the memory is full (maxmemory-policy). With `noeviction`, no "
+        description="Which keys are deleted when the memory is full (`maxmemory-policy`). With `noeviction`, no "
         "keys are deleted, and writes are refused instead.",
     )
     persistence: Literal["off", "snapshots", "log"] = Field(
@@ -75,7 +75,8 @@ class Cache(Model):
         "disconnected primary still accepts writes, and they are lost at a failover.",
     )
     backup: bool = Field(
-        default=False, description="Whether backup nodes keep snapshots of the data, and test them."
+        default=False,
+        description="Whether the backup nodes store snapshots of the data, and test that they can be restored.",
     )
     accounts: dict[AccountName, CacheAccount] = Field(
         default={}, description="Accounts of applications, by name. Without any, memcached needs no login."

@@ -69,6 +69,6 @@ def number(value: str) -> int:
 
 Calendar = Annotated[
     str,
-    CalendarFormat(EVENT, "a calendar event of systemd", 'such as "Sun 01:00", "*-*-* 03:30" or hourly', 100),
+    CalendarFormat(EVENT, "a systemd calendar event", 'such as "Sun 01:00", "*-*-* 03:30" or hourly', 100),
     Field(json_schema_extra={"examples": ["Sun 01:00", "*-*-* 03:30"]}),
 ]

@@ -46,9 +46,10 @@ class Coordination(Model):
     )
     memory: Size = Field(
         default="512m",
-        description="Memory of each server. All data must fit into half of this memory. Only for engine "
+        description="Java heap size of each server. All data must fit into half of the heap. Only for engine "
         "`zookeeper`.",
     )
     backup: bool = Field(
-        default=False, description="Whether backup nodes keep snapshots of the data, and test them."
+        default=False,
+        description="Whether the backup nodes store snapshots of the data, and test that they can be restored.",
     )

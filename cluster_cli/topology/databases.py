@@ -60,8 +60,12 @@ REPLICATION_ACCOUNT = "cluster_replication"  # the account with which replicas l
 class DatabasePorts(Model):
     """Ports of a database on its load balancer."""
 
-    write: Port = Field(default=3306, description="Port that connects to the node that takes writes.")
-    read: Port = Field(default=3307, description="Port that connects to any node that is up to date.")
+    write: Port = Field(
+        default=3306, description="Port of the load balancer that leads to the node that takes writes."
+    )
+    read: Port = Field(
+        default=3307, description="Port of the load balancer that leads to any node that is up to date."
+    )
 
 
 class Account(Model):
@@ -83,19 +87,20 @@ class Database(Model):
     engine: Literal["mariadb", "mysql"] = Field(default="mariadb", description="Database server.")
     mode: Literal["galera", "group_replication", "replication"] = Field(
         default="galera",
-        description="Replication mode. `galera` (for mariadb) and `group_replication` (for mysql) fail over "
+        description="Replication mode. `galera` (for MariaDB) and `group_replication` (for MySQL) fail over "
         "automatically while a majority of the nodes is up. In mode `replication` (for both engines), each write "
         "is on a replica before it is acknowledged, and failover is manual.",
     )
     nodes: NodeList = Field(description="Nodes that hold the data.")
     arbiter: NodeName | None = Field(
         default=None,
-        description="Node that votes but holds no data. Only in mode `galera`, with two or four nodes.",
+        description="Node that counts for the quorum but holds no data. Only in mode `galera`, with two or four "
+        "data nodes.",
     )
     through: Name | None = Field(
         default=None,
-        description="Load balancer (haproxy) that sends writes to one node and reads to all nodes. Default: "
-        "clients connect to the nodes directly.",
+        description="Name of the load balancer (haproxy) through which clients connect. It sends writes to one "
+        "node, and distributes reads over all nodes. Default: clients connect to the nodes directly.",
     )
     ports: DatabasePorts = Field(default_factory=DatabasePorts, description="Ports on the load balancer.")
     schemas: tuple[SchemaName, ...] = Field(default=(), description="Schemas to create. They are never dropped.")
@@ -107,11 +112,11 @@ class Database(Model):
     )
     my_cnf: str | None = Field(
         default=None,
-        description="Additional lines for the server's section of my.cnf, for example for an option that must "
+        description="Additional lines for the server section of my.cnf, such as an option that must "
         "appear several times.",
     )
     max_lag: Milliseconds = Field(
-        default=10_000, description="Maximum replication lag of a node that serves reads."
+        default=10_000, description="Maximum replication lag. A node that is further behind gets no reads."
     )
     delayed: dict[NodeKey, Delay] = Field(
         default={},
@@ -127,11 +132,13 @@ class Database(Model):
     )
     spares: tuple[NodeName, ...] = Field(
         default=(),
-        description="Nodes without a database that `cluster db replace` can use to replace a node of this "
-        "database. A node can be a spare of several databases.",
+        description="Spare nodes, which hold no data. `cluster db replace` can replace a node of this database "
+        "with one of them. A node can be a spare of several databases.",
     )
     memory_percent: Share = Field(
-        default=40, description="Share of the node's memory for the buffer pool (innodb_buffer_pool_size)."
+        default=40,
+        description="Percentage of the node's memory that is used for the buffer pool "
+        "(`innodb_buffer_pool_size`).",
     )
     backup: DatabaseBackup = Field(
         default_factory=DatabaseBackup, description="Backup settings that differ from section `backup`."

@@ -50,7 +50,7 @@ def repository_keys(topology: Topology, path: Path) -> Iterator[Problem]:
 
 
 def error_pages(topology: Topology, path: Path) -> Iterator[Problem]:
-    """Report error pages that do not exist, or are larger than a buffer of haproxy."""
+    """Report error pages that do not exist, or are larger than a haproxy buffer."""
     for at, _, backend in backends(topology):
         page = resolve_path(path, backend.error_page or "")
         if backend.error_page and not exists(page, folder=False):

@@ -13,12 +13,13 @@ class ServerCertificate(Model):
 
     names: tuple[NamePattern, ...] = Field(
         default=(),
-        description="Names that clients use, such as shop.example.com or *.example.com. The names and addresses "
-        "of the node and the virtual IPs are always included.",
+        description="Host names for which the certificate is valid, such as `shop.example.com` or "
+        "`*.example.com`. The names and addresses of the node and the virtual IPs are always included.",
     )
     certificate: FilePath | None = Field(
         default=None,
-        description="Your own certificate with its chain (PEM), instead of one from the cluster's CA.",
+        description="File with your own certificate and its chain (PEM), used instead of one from the cluster's "
+        "CA.",
     )
     key: FilePath | None = Field(
         default=None,
@@ -72,12 +73,13 @@ class Frontend(Model):
         default="http", description="Whether HTTP requests or TCP connections are balanced."
     )
     backend: Name | None = Field(
-        default=None, description="Backend that receives the traffic for which there is no route."
+        default=None, description="Backend that receives the traffic that matches none of the `routes`."
     )
     redirect: Name | None = Field(
         default=None,
-        description="Frontend with TLS to redirect clients to, instead of a backend. On port 443, that frontend "
-        "also sends HSTS, so that browsers always use TLS. Requests with a route are not redirected.",
+        description="Name of a frontend with TLS to which clients are redirected; use it instead of `backend`. "
+        "If that frontend is on port 443, it also sends an HSTS header, so that browsers always use TLS. "
+        "Requests that match one of the `routes` are not redirected.",
     )
     routes: tuple[Route, ...] = Field(
         default=(),

@@ -55,15 +55,17 @@ class Vrrp(Model):
 
     advert_interval: AdvertInterval = Field(
         default=100,
-        description="Interval between advertisements. A failed node is detected after slightly more than three "
-        "intervals.",
+        description="Interval between VRRP advertisements. A failed node is detected after slightly more than "
+        "three intervals.",
     )
-    mode: Literal["unicast", "multicast"] = Field(default="unicast", description="How advertisements are sent.")
+    mode: Literal["unicast", "multicast"] = Field(
+        default="unicast", description="How VRRP advertisements are sent."
+    )
     preempt: bool = Field(
         default=True, description="Whether a preferred node takes its address back when it returns."
     )
     interface: Interface | None = Field(
-        default=None, description="Network interface. Default: the one with the node's address."
+        default=None, description="Network interface on which VRRP runs. Default: the one with the node's address."
     )
     notify: ProgramPath | None = Field(
         default=None,
@@ -81,11 +83,13 @@ class Vrrp(Model):
 class Stats(Model):
     """Statistics page and metrics of the load balancer."""
 
-    port: Port = Field(default=8404, description="Port on the node's own address.")
+    port: Port = Field(
+        default=8404, description="Port of the statistics page, which listens on each node's own address."
+    )
     allow: tuple[AnySubnet, ...] = Field(
         default=(),
-        description="Networks that can read the statistics, besides the networks of operators. Default: the "
-        "cluster's nodes.",
+        description="Networks that can read the statistics, in addition to those in `firewall.operators`. "
+        "Default: the cluster's nodes.",
     )
 
 
@@ -104,7 +108,9 @@ class LoadBalancer(Model):
     max_connections: Annotated[int, Field(ge=10, le=1_000_000, strict=True)] = Field(
         default=4000, description="Maximum number of concurrent connections on a node."
     )
-    client_timeout: Milliseconds = Field(default=30000, description="Timeout of inactive clients.")
+    client_timeout: Milliseconds = Field(
+        default=30000, description="How long a client may be inactive before its connection is closed."
+    )
     config: ConfigLines | None = Field(
         default=None,
         description="Your own sections for the end of haproxy.cfg, or lines for the `http` block of nginx.conf. "

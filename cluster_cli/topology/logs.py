@@ -25,15 +25,19 @@ class Endpoint(Model):
     """An external system that also receives all logs. It can require a password, an API key or a token."""
 
     elasticsearch: Url | None = Field(
-        default=None, description="URL of Elasticsearch or OpenSearch, without `/_bulk`."
+        default=None,
+        description="URL of the Elasticsearch or OpenSearch server to which logs are forwarded, without `/_bulk`.",
     )
-    loki: Url | None = Field(default=None, description="URL of Loki, without `/loki/api/v1/push`.")
+    loki: Url | None = Field(
+        default=None,
+        description="URL of the Loki server to which logs are forwarded, without `/loki/api/v1/push`.",
+    )
     index: Index | None = Field(
         default=None,
-        description="Index or data stream of Elasticsearch. `%Y`, `%m` and `%d` stand for the date of the record "
+        description="Elasticsearch index or data stream. `%Y`, `%m` and `%d` stand for the date of the record "
         "in UTC. Default: `cluster-%Y.%m.%d`.",
     )
-    tenant: Tenant | None = Field(default=None, description="Tenant ID, for a Loki with several tenants.")
+    tenant: Tenant | None = Field(default=None, description="Tenant ID, for a multi-tenant Loki installation.")
     ca: FilePath | None = Field(
         default=None,
         description="File with the CA certificate of the endpoint. Default: the CAs that the node trusts.",
@@ -41,7 +45,7 @@ class Endpoint(Model):
     user: str | None = Field(default=None, description="User name.")
     password: SecretName | None = Field(default=None, description="Name of the secret with the user's password.")
     api_key: SecretName | None = Field(
-        default=None, description="Name of the secret with an API key of Elasticsearch, in its encoded form."
+        default=None, description="Name of the secret with an Elasticsearch API key, in its encoded form."
     )
     token: SecretName | None = Field(
         default=None, description="Name of the secret with a bearer token (RFC 6750)."
@@ -75,13 +79,13 @@ class Logs(Model):
     )
     keep_size: Size | None = Field(
         default=None,
-        description="Maximum disk space on a receiver. The oldest logs are removed first, and records of logins, "
-        "sudo and configuration changes last. Default: no limit.",
+        description="Maximum disk space for logs on each node that receives them. The oldest logs are removed "
+        "first, and records of logins, sudo and configuration changes last. Default: no limit.",
     )
     queue: Size = Field(
         default="1g",
-        description="Maximum disk space that a node uses to queue its logs for a receiver that is unreachable. "
-        "The limit applies to each receiver separately.",
+        description="Maximum disk space that a node uses to queue its logs while a receiving node is "
+        "unreachable. The limit applies to each receiving node separately.",
     )
     ship: dict[Name, Endpoint] = Field(
         default={},

@@ -54,15 +54,15 @@ class Network(Model):
     )
     ipv6_subnet: IPv6Subnet | None = Field(
         default=None,
-        description="IPv6 subnet in which clients reach load balancers. Nodes reach each other by IPv4. Not for "
-        "labs.",
+        description="IPv6 subnet for the addresses at which clients reach the load balancers. Nodes reach each "
+        "other by IPv4. Not for labs.",
     )
 
 
 class Ssh(Model):
     """SSH access to the nodes. A node can override each setting."""
 
-    user: UserName | None = Field(default=None, description="User to log in as. Default: admin.")
+    user: UserName | None = Field(default=None, description="User to log in as. Default: `admin`.")
     host: SshHost | None = Field(
         default=None,
         description="Host to which the control machine connects with SSH, if it is not the node's address; for "
@@ -73,7 +73,9 @@ class Ssh(Model):
         default=None,
         description="Private key file. Default: the lab's own key, or your SSH agent and default keys.",
     )
-    jump: JumpHost | None = Field(default=None, description="Jump host, as host, user@host or user@host:port.")
+    jump: JumpHost | None = Field(
+        default=None, description="Jump host, in the format `host`, `user@host` or `user@host:port`."
+    )
     sudo: bool | None = Field(default=None, description="Whether the user becomes root with sudo. Default: true.")
     host_key: HostKey | None = Field(
         default=None,
@@ -91,12 +93,12 @@ class Lab(Model):
 
     release: Release = Field(
         default="bookworm",
-        description="Debian release of the nodes: bookworm is Debian 12, trixie is Debian 13.",
+        description="Debian release of the nodes: `bookworm` is Debian 12, `trixie` is Debian 13.",
     )
     image: Image | None = Field(
         default=None,
-        description="Base image of the nodes, such as registry.example.com/debian:12. Default: built from Debian "
-        "packages, without an image registry.",
+        description="Base image of the nodes, such as `registry.example.com/debian:12`. Default: built from "
+        "Debian packages, without an image registry.",
     )
 
 
@@ -113,7 +115,9 @@ class Node(Model):
     )
     site: Name | None = Field(default=None, description="Location, such as a rack, a room or a datacenter.")
     weight: Weight = Field(
-        default=1, description="Weight of the node as a server of backends. With 0, it gets no traffic."
+        default=1,
+        description="Load balancing weight, which sets the node's share of the traffic in its backends. With 0, "
+        "the node gets no traffic.",
     )
     drained: bool = Field(
         default=False,
@@ -134,8 +138,8 @@ class Node(Model):
     routes: tuple[Route, ...] = Field(default=(), description="Static routes over the interfaces in `interfaces`.")
     take_over: bool = Field(
         default=False,
-        description="Whether the cluster takes over interfaces from ifupdown, NetworkManager or netplan. "
-        "Otherwise, a machine that uses one of them is refused.",
+        description="Whether `cluster` may configure interfaces that ifupdown, NetworkManager or netplan "
+        "currently manages. If false, `cluster up` refuses to change such interfaces.",
     )
     release: Release | None = Field(
         default=None,
@@ -154,7 +158,9 @@ class System(Model):
     repositories: dict[Name, Repository] = Field(
         default={}, description="Additional package repositories, by name."
     )
-    sysctl: dict[SettingName, Setting] = Field(default={}, description="Kernel settings of every node.")
+    sysctl: dict[SettingName, Setting] = Field(
+        default={}, description="Kernel parameters (sysctl) for every node, by name."
+    )
     admin_keys: tuple[PublicKey, ...] = Field(
         default=(), description="Public SSH keys that may log in as the admin user."
     )
@@ -163,7 +169,7 @@ class System(Model):
 class Time(Model):
     """Time synchronisation."""
 
-    servers: NodeList = Field(description="Nodes that are time servers of the other nodes.")
+    servers: NodeList = Field(description="Nodes that serve time (NTP) to the other nodes.")
     upstream: tuple[HostName, ...] = Field(
         default=(),
         description="External time servers. Without any, the clocks of existing machines agree with each other, "
@@ -183,7 +189,9 @@ class Topology(Model):
     network: Network = Field(default_factory=Network, description="The network of the nodes.")
     networks: Networks = Field(
         default_factory=Networks,
-        description="Separate networks, each for one purpose. Without them, `network` serves all purposes.",
+        description="Additional networks: `management` for SSH, statistics and monitoring, `service` for "
+        "frontends and virtual IPs, and `storage`, which no service uses yet. Without them, all traffic uses "
+        "`network`.",
     )
     ssh: Ssh = Field(default_factory=Ssh, description="SSH access to the nodes.")
     lab: Lab = Field(default_factory=Lab, description="Settings of lab nodes.")
@@ -197,11 +205,13 @@ class Topology(Model):
     load_balancers: dict[Name, LoadBalancer] = Field(default={}, description="Load balancers, by name.")
     web: dict[Name, Web] = Field(default={}, description="Web servers, by name.")
     databases: dict[Name, Database] = Field(default={}, description="Databases, by name.")
-    caches: dict[Name, Cache] = Field(default={}, description="Caches, by name.")
-    shares: dict[Name, Share] = Field(default={}, description="Shared files, by name.")
-    coordination: dict[Name, Coordination] = Field(default={}, description="Coordination services, by name.")
+    caches: dict[Name, Cache] = Field(default={}, description="Caches (Redis, Valkey or memcached), by name.")
+    shares: dict[Name, Share] = Field(default={}, description="Shared file systems (GlusterFS), by name.")
+    coordination: dict[Name, Coordination] = Field(
+        default={}, description="Coordination services (etcd or ZooKeeper), by name."
+    )
     backup: Backup | None = Field(
-        default=None, description="Backups of databases and files, verified by test restores."
+        default=None, description="Backups of databases and files, verified by restore tests."
     )
     own_files: OwnFiles = Field(
         default_factory=OwnFiles,

@@ -19,7 +19,7 @@ from cluster_cli.topology.fields import (
     duration_text,
 )
 
-# Usual ports of these programs (the wiki of Prometheus, "Default port allocations").
+# Usual ports of these programs (the Prometheus wiki, "Default port allocations").
 PROMETHEUS_PORT, ALERTMANAGER_PORT, GOSSIP_PORT = 9090, 9093, 9094
 GRAFANA_PORT = 3000  # Grafana's documentation, "http_port"
 NODE_PORT, BALANCER_PORT, DATABASE_SERVER_PORT, PROBER_PORT = 9100, 9101, 9104, 9115
@@ -86,12 +86,17 @@ class Thresholds(Model):
         description="Percentage of used space or inodes of a file system that causes a warning. The alert for "
         "used space becomes critical halfway between this value and 100.",
     )
-    memory_percent: Percent = Field(default=90, description="Maximum share of a node's memory in use.")
-    clock_offset: Offset = Field(default=100, description="Maximum clock offset.")
-    error_percent: Percent = Field(
-        default=5, description="Maximum share of server errors (5xx) in the responses of a backend."
+    memory_percent: Percent = Field(
+        default=90, description="Percentage of a node's memory in use above which an alert fires."
     )
-    latency: Latency = Field(default=1000, description="Maximum mean response time of the servers of a backend.")
+    clock_offset: Offset = Field(default=100, description="Clock offset above which an alert fires.")
+    error_percent: Percent = Field(
+        default=5,
+        description="Percentage of server errors (5xx) among a backend's responses above which an alert fires.",
+    )
+    latency: Latency = Field(
+        default=1000, description="Mean response time of a backend's servers above which an alert fires."
+    )
     connections_percent: Percent = Field(
         default=85,
         description="Percentage of the connection limit of a load balancer or database above which an "
@@ -106,7 +111,7 @@ class Thresholds(Model):
 
 
 class Grafana(Model):
-    """Dashboards in Grafana. Debian has no package of Grafana, so you must provide a repository that has it."""
+    """Dashboards in Grafana. Debian has no Grafana package, so you must provide a repository that has it."""
 
     nodes: Annotated[NodeList, Field(max_length=4)] | None = Field(
         default=None, description="Nodes that serve Grafana. Default: the monitoring nodes."
@@ -128,8 +133,8 @@ class Monitoring(Model):
     interval: Interval = Field(default=15_000, description="Interval at which metrics are collected.")
     patience: Patience = Field(
         default=60_000,
-        description="How long an urgent problem must last before an alert fires. Other problems must last five "
-        "times as long.",
+        description="How long an urgent problem must last before an alert fires. A problem that is not urgent "
+        "must last five times as long.",
     )
     retention: Retention = Field(default=15 * DAY, description="How long metrics are kept.")
     retention_gigabytes: Annotated[int, Field(ge=1, le=100_000, strict=True)] | None = Field(

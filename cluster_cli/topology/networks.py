@@ -25,7 +25,8 @@ class SeparateNetwork(Model):
     subnet: Subnet = Field(description="Subnet in CIDR notation. In a lab, the network has its own bridge.")
     nodes: tuple[NodeName, ...] = Field(
         default=(),
-        description="Nodes on the network. Default: all nodes of a lab, or the nodes with an address on it.",
+        description="Nodes on the network. Default in a lab: all nodes. Default otherwise: the nodes that have "
+        "an address in this network.",
     )
 
 
@@ -57,14 +58,18 @@ class NodeInterface(Model):
     bond: tuple[Interface, ...] = Field(default=(), description="Physical interfaces of the bond.")
     mode: BondMode | None = Field(
         default=None,
-        description="Mode of the bond. Default: active-backup. 802.3ad must also be configured on the switch.",
+        description="Mode of the bond. Default: `active-backup`. `802.3ad` must also be configured on the switch.",
     )
     vlan: VlanId | None = Field(default=None, description="VLAN ID.")
     link: Interface | None = Field(default=None, description="Interface that carries the VLAN.")
     network: Literal["cluster", SeparateNetworkName] | None = Field(
-        default=None, description="Network that the interface is in. It gets the node's address in that network."
+        default=None,
+        description="Network to which the interface is connected; `cluster` is the main network (`network`). The "
+        "interface gets the node's address in that network.",
     )
-    addresses: tuple[InterfaceAddress, ...] = Field(default=(), description="Additional addresses.")
+    addresses: tuple[InterfaceAddress, ...] = Field(
+        default=(), description="Additional addresses with prefix length, such as `192.0.2.5/24`."
+    )
     dhcp: bool = Field(default=False, description="Whether the interface gets an address by DHCP.")
     mtu: Mtu | None = Field(default=None, description="Maximum packet size in bytes. Default: unchanged.")
 
@@ -72,5 +77,5 @@ class NodeInterface(Model):
 class Route(Model):
     """A static route."""
 
-    to: Subnet = Field(description="Destination; 0.0.0.0/0 for the default route.")
+    to: Subnet = Field(description="Destination network; `0.0.0.0/0` for the default route.")
     via: Address = Field(description="Address of the router, in one of the node's networks.")

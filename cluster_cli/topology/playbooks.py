@@ -21,6 +21,6 @@ class Playbook(Model):
     after: StageName | None = Field(default=None, description="Stage after which the playbook runs.")
     nodes: NodeList | None = Field(
         default=None,
-        description="Nodes to which the playbook is limited. It runs only on those that its `hosts` also matches. "
-        "Default: all nodes.",
+        description="Nodes to which the playbook is limited. A play runs only on those of them that its `hosts` "
+        "pattern also matches. Default: all nodes.",
     )

@@ -51,7 +51,8 @@ class Repository(Model):
     uri: Uri = Field(description="Address of the repository.")
     suite: Suite = Field(description="Suite, for example `bookworm`. Use `./` for a repository without suites.")
     components: tuple[Component, ...] = Field(
-        default=(), description="Components. Default: main, or none if the suite is a directory."
+        default=(),
+        description="Components of the repository. Default: `main`, or none if the suite is a directory.",
     )
     signed_by: FilePath = Field(
         description="File with the ASCII-armored public key (.asc) that signs the repository. The path is "

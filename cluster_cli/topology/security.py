@@ -48,7 +48,9 @@ class Firewall(Model):
         "that runs the lab. Default otherwise: the management network, or the cluster's network if there is none.",
     )
     clients: tuple[AnySubnet, ...] = Field(
-        default=(), description="Networks that can use the frontends, besides operators. Default: any."
+        default=(),
+        description="Networks that can use the frontends, in addition to those in `operators`. Default: any "
+        "address.",
     )
     open: tuple[Opening, ...] = Field(default=(), description="Open ports of your own software.")
     rollback: Annotated[int, Span("5s", "10m"), PlainSerializer(duration_text)] = Field(
@@ -62,7 +64,7 @@ class Acme(Model):
     """An ACME service (RFC 8555) that issues certificates for public frontends."""
 
     directory: Annotated[str, Field(pattern=r"^https://\S+$")] = Field(
-        description="URL of the directory of the ACME service (RFC 8555)."
+        description="Directory URL of the ACME service (RFC 8555)."
     )
     email: str | None = Field(default=None, description="Contact address for the ACME service.")
     authority: FilePath | None = Field(
@@ -129,7 +131,10 @@ class Access(Model):
         default=(),
         description="IDs of revoked SSH certificates, as `cluster access list` shows them.",
     )
-    life: LoginLife = Field(default=12 * HOUR, description="Lifetime of the certificates of operators.")
+    life: LoginLife = Field(
+        default=12 * HOUR,
+        description="Default lifetime of the SSH certificates that `cluster access grant` issues.",
+    )
 
 
 class Audit(Model):

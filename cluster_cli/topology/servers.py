@@ -59,12 +59,14 @@ class Check(Model):
     """Health check of the servers of a backend."""
 
     type: Literal["http", "tcp", "none"] | None = Field(
-        default=None, description="Type of the check. Default: the mode of the backend, and tcp for gRPC."
+        default=None,
+        description="Type of the health check. Default: the `mode` of the backend, but `tcp` for gRPC.",
     )
     port: Port | None = Field(default=None, description="Port to check. Default: the port of the server.")
     path: UrlPath | None = Field(
         default=None,
-        description="Path of an HTTP check. Default: the health page of the web service on that port.",
+        description="URL path that an HTTP check requests. Default: `health_path` of the entry under `web` that "
+        "listens on that port, otherwise `/healthz`.",
     )
     host: HostName | None = Field(default=None, description="Host header of an HTTP check.")
     expect: Annotated[int, Field(ge=100, le=599, strict=True)] = Field(

@@ -35,8 +35,12 @@ class Mount(Model):
 class Nfs(Model):
     """Access for clients outside the cluster, with NFS version 4."""
 
-    through: Name = Field(description="Load balancer (haproxy) whose virtual IP clients mount.")
-    networks: Annotated[tuple[AnySubnet, ...], Field(min_length=1)] = Field(description="Networks of the clients.")
+    through: Name = Field(
+        description="Name of the load balancer (haproxy) from whose virtual IP the NFS clients mount the share."
+    )
+    networks: Annotated[tuple[AnySubnet, ...], Field(min_length=1)] = Field(
+        description="Networks from which NFS clients may mount the share."
+    )
 
 
 class Share(Model):

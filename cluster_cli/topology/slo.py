@@ -15,7 +15,9 @@ class DrillWindow(Model):
     """Times at which drills on existing machines need no confirmation, except with --force."""
 
     days: Annotated[tuple[Weekday, ...], Field(min_length=1)] = Field(
-        default=WEEK, description="Days on which the window starts."
+        default=WEEK,
+        description="Days on which the maintenance window starts. During this window, drills need no "
+        "confirmation.",
     )
     start: TimeOfDay = Field(description="Start of the window, in the nodes' time zone.")
     span: Annotated[int, Span("15m", "1d"), PlainSerializer(duration_text)] = Field(
@@ -27,7 +29,8 @@ class Slo(Model):
     """Service level objectives: how much clients may notice of a failure."""
 
     outage: Milliseconds = Field(
-        default=15_000, description="Longest time in which no request of a client succeeds."
+        default=15_000,
+        description="Longest acceptable time during a drill in which none of a client's requests succeeds.",
     )
     failed_requests: Annotated[float, Field(ge=0, le=100)] = Field(
         default=10, description="Share of requests that may fail during a drill, in percent."

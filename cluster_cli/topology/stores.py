@@ -44,11 +44,11 @@ BY_NAME = (".amazonaws.com", ".aliyuncs.com")
 class S3(Model):
     """A bucket of an S3 store. The repository of a node is below `prefix`, in a directory with the node's name."""
 
-    endpoint: Endpoint = Field(description="Address of the store.")
+    endpoint: Endpoint = Field(description="URL of the S3 service.")
     bucket: BucketName = Field(description="Name of an existing bucket.")
     prefix: Prefix | None = Field(default=None, description="Prefix of all objects. Default: the cluster's name.")
     region: Region | None = Field(
-        default=None, description="Region of the bucket. Default: determined by the store."
+        default=None, description="Region of the bucket. Default: the region that the S3 service reports."
     )
     bucket_lookup: Literal["dns", "path"] | None = Field(
         default=None,
@@ -57,8 +57,8 @@ class S3(Model):
     )
     authority: FilePath | None = Field(
         default=None,
-        description="File with the CA certificate of the store, if the system does not trust that CA. The path is "
-        "relative to the topology file.",
+        description="File with the CA certificate of the S3 service, if the system does not trust that CA. The "
+        "path is relative to the topology file.",
     )
     access_key_id: SecretName = Field(description="Name of the secret with the access key ID.")
     secret_access_key: SecretName = Field(description="Name of the secret with the secret access key.")
@@ -79,6 +79,7 @@ class Store(Model):
     """Location of a backup node's repository: a directory, or a bucket of an S3 store."""
 
     path: StorePath = Field(
-        default="/srv/cluster-backup", description="Directory or mount point on the backup node."
+        default="/srv/cluster-backup",
+        description="Directory or mount point for the backup repository, on the backup node.",
     )
     s3: S3 | None = Field(default=None, description="Bucket of an S3 store, instead of a directory.")

@@ -22,8 +22,13 @@
   look                            report the states of database nodes
   init                            create the repository, or check its key
 
-The form COMMAND:NAME is also accepted. Results are printed as JSON. Exit codes: 0 success, 1 failure, 2 wrong
-command line, 75 another process is running the same command.
+The form COMMAND:NAME is also accepted. Results are printed as JSON.
+
+Exit codes:
+  0   success
+  1   the command failed
+  2   the command line is wrong
+  75  another process is running the same command
 """
 
 import json

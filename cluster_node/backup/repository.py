@@ -42,7 +42,7 @@ PIPE = 1 << 20  # size of the pipe to restic in bytes; the most that an unprivil
 
 
 class RepositoryError(RefusedError):
-    """A failed command of restic, or a damaged repository."""
+    """A failed restic command, or a damaged repository."""
 
 
 class Repository:

@@ -1,4 +1,4 @@
-"""Explanations for errors of restic."""
+"""Explanations for restic errors."""
 
 FULL_BUCKET = "the bucket is full: it has a quota"
 DAMAGED = "something in the repository was changed or is damaged"

@@ -81,7 +81,7 @@ def record_failure(name: str, kind: str, reason: str) -> None:
 
 
 def metrics(document: Document) -> str:
-    """Return the metrics in the text format of Prometheus."""
+    """Return the metrics in the Prometheus text format."""
     rows: dict[str, list[str]] = {name: [] for name in HELP}
     for database, kinds in sorted(document["databases"].items()):
         for kind, result in sorted(kinds.items()):

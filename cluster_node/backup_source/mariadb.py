@@ -1,4 +1,4 @@
-"""Copies and positions of MariaDB.
+"""Data copies and GTID positions of a MariaDB server.
 
 A position has one GTID for each replication domain. Only the domains that the client names are compared, because
 the other domains hold transactions that are local to single nodes.

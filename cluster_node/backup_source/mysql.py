@@ -1,4 +1,4 @@
-"""Copies and positions of MySQL. A position is the set of all GTIDs that a server has."""
+"""Data copies and GTID positions of a MySQL server. A position is the set of all GTIDs that a server has."""
 
 import json
 import os

@@ -1,4 +1,4 @@
-"""Copy all data of MySQL with its clone plugin, and write it to standard output as a tar.
+"""Copy all data of a MySQL server with its clone plugin, and write it to standard output as a tar.
 
 The copy runs in a separate process, which can be killed at any time. The server first writes the copy to a local
 directory, so free space is checked before and during the copy (MySQL's manual, "Cloning Data Locally").

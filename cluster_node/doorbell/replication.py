@@ -6,7 +6,9 @@ from typing import Any
 
 from cluster_node.doorbell.mode import Mode, State
 
-MAX_ALONE = 10.0  # seconds without any replica, after which the replicas may have another primary
+# A primary that has had no connected replica for this many seconds is reported as not writable, because one of its
+# replicas may have been promoted in the meantime.
+MAX_ALONE = 10.0
 
 
 class Replication(Mode):
@@ -49,7 +51,11 @@ class Replication(Mode):
         return now - self.last_replica
 
     def is_primary(self, state: State) -> bool:
-        """Return whether the server has no source, and waits for replicas before it acknowledges a commit."""
+        """Return whether the server is configured as the primary.
+
+        A primary does not replicate from another server. It also has semi-synchronous replication enabled, so each
+        commit waits for a replica, even while none is connected.
+        """
         return not state["io"] and state["waits"] == state["waits_alone"] == "1"
 
     def accepts_writes(self, state: State) -> bool:
@@ -62,7 +68,7 @@ class Replication(Mode):
 
 
 class MySQLReplication(Replication):
-    """A server of MySQL (MySQL's manual, "Performance Schema Replication Tables")."""
+    """A MySQL server (MySQL's manual, "Performance Schema Replication Tables")."""
 
     fence = "/etc/mysql/conf.d/99-fenced.cnf"
     replicas = "rpl_semi_sync_source_clients"

@@ -54,7 +54,7 @@ def hand_over(here: Client) -> None:
     own = here.call("maintenance/status")["header"]["member_id"]
     other = next(member["ID"] for member in here.call("cluster/member/list")["members"] if member["ID"] != own)
     here.call("maintenance/transfer-leadership", targetID=other)
-    why = "not defragmented, because no other member of etcd can lead"
+    why = "not defragmented, because no other etcd member can lead"
     wait_for(lambda: not here.leads() and here.has_quorum(), RETURN_SECONDS, why)
 
 

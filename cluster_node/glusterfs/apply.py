@@ -55,7 +55,7 @@ def make(change: Change) -> str:
 
 
 def hint(error: str) -> str:
-    """Return advice for an error of GlusterFS, or "" if there is none."""
+    """Return advice for a GlusterFS error, or "" if there is none."""
     if USED not in error:
         return ""
     return (

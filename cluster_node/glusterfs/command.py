@@ -1,4 +1,4 @@
-"""The command line of GlusterFS."""
+"""The GlusterFS command line."""
 
 import subprocess
 import time
@@ -13,7 +13,7 @@ WAIT_SECONDS = 60
 
 
 def gluster(*words: str) -> str:
-    """Return the output of a command of GlusterFS. Raise RefusedError if it fails."""
+    """Return the output of a GlusterFS command. Raise RefusedError if it fails."""
     end = time.monotonic() + WAIT_SECONDS
     while True:
         done = subprocess.run(

@@ -19,7 +19,7 @@ def main() -> None:
 
 
 def text(found: Mapping[str, Mapping[str, Any]]) -> str:
-    """Return the metrics in the text format of Prometheus. `found` has the state of each share's brick."""
+    """Return the metrics in the Prometheus text format. `found` has the state of each share's brick."""
     return "".join(
         f'cluster_share_copy_up{{share="{share}"}} {int(row["up"])}\n'
         f'cluster_share_unhealed_files{{share="{share}"}} {row["unhealed"]}\n'

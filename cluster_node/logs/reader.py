@@ -2,8 +2,12 @@
 
 TIME NODE SERVICE SEVERITY UID SPEAKER[PID]: MESSAGE
 
-Times are in UTC, so that they sort as text. Exit codes: 0 for success, 2 for wrong arguments, 3 if this node
-receives no logs at the moment.
+Times are in UTC, so that they sort as text.
+
+Exit codes:
+  0  success
+  2  the arguments are wrong
+  3  this node receives no logs at the moment
 """
 
 import argparse

@@ -41,6 +41,6 @@ def statistics(settings: Settings) -> dict[str, str]:
 
 
 def text(cache: str, found: dict[str, str]) -> str:
-    """Return the metrics in the text format of Prometheus."""
+    """Return the metrics in the Prometheus text format."""
     rows = {"up": int(bool(found))} | {name: found[key] for name, key in METRICS.items() if key in found}
     return "".join(f'cluster_memcached_{name}{{cache="{cache}"}} {value}\n' for name, value in rows.items())

@@ -94,7 +94,7 @@ def in_domain(text: str, domain: int) -> str:
 
 
 def as_set(text: str) -> GtidSet:
-    """Return a text as a set; the empty set for a position of MariaDB."""
+    """Return a text as a set; the empty set for a MariaDB position."""
     return GtidSet.parse(text if is_set(text) else "")
 
 

@@ -1,4 +1,4 @@
-"""The text format of Prometheus, and the meaning of each metric."""
+"""The Prometheus text format, and the meaning of each metric."""
 
 import json
 import os

@@ -20,7 +20,7 @@ def main() -> None:
 
 
 def text(settings: Settings, state: Mapping[str, Any]) -> str:
-    """Return the metrics in the text format of Prometheus."""
+    """Return the metrics in the Prometheus text format."""
     rows = [*server_rows(state["server"])] if "server" in state else []
     rows += [("majority", int(bool((state["sentinel"] or {}).get("majority"))))] if "sentinel" in state else []
     return "".join(f'cluster_cache_{name}{{cache="{settings.cache}"}} {value}\n' for name, value in rows)

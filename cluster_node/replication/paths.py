@@ -23,7 +23,7 @@ def aside() -> str:
 
 
 def aside_by_restore() -> str:
-    """Return the directory in which a restore of MySQL keeps the previous data (role backup_source)."""
+    """Return the directory in which a MySQL restore keeps the previous data (role backup_source)."""
     return os.path.join(DATA, ".cluster-aside")
 
 

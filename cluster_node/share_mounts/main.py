@@ -56,7 +56,7 @@ def is_mounted(path: str) -> bool:
 
 
 def clients() -> list[list[str]]:
-    """Return the command lines of all clients of GlusterFS. Their last word is the mount point."""
+    """Return the command lines of all GlusterFS clients. Their last word is the mount point."""
     found = []
     for name in glob.glob("/proc/[0-9]*/cmdline"):
         with contextlib.suppress(OSError), open(name, encoding="utf-8", errors="replace") as file:

@@ -1,4 +1,4 @@
-"""A client of ZooKeeper, over TLS ("ZooKeeper Programmer's Guide")."""
+"""A ZooKeeper client, over TLS ("ZooKeeper Programmer's Guide")."""
 
 import itertools
 import socket

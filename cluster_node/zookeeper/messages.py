@@ -1,4 +1,4 @@
-"""Messages of ZooKeeper: numbers, texts and bytes in a fixed order (zookeeper.jute in its source)."""
+"""ZooKeeper messages: numbers, texts and bytes in a fixed order (zookeeper.jute in its source)."""
 
 import base64
 import hashlib

@@ -32,7 +32,7 @@ def main() -> None:
 
 
 def text(service: str, memory_megabytes: int, found: Mapping[str, str]) -> str:
-    """Return the metrics in the text format of Prometheus. `memory_megabytes` is the server's heap size."""
+    """Return the metrics in the Prometheus text format. `memory_megabytes` is the server's heap size."""
     state = found.get("zk_server_state")
     rows: dict[str, object] = {"majority": int(state is not None), "leader": int(state == "leader")}
     rows |= {name: found[key] for name, key in METRICS.items() if key in found}

@@ -8,7 +8,7 @@
 - name: Set up monitoring
   ansible.builtin.import_playbook: ../../playbooks/monitoring.yml
 
-- name: Provide a package of Grafana
+- name: Provide a Grafana package
   hosts: grafana
   gather_facts: true
   become: true

@@ -219,7 +219,7 @@ def test_a_new_member_does_not_fill_the_quota(etcd: Service) -> None:
 
 
 def test_a_member_is_replaced_while_clients_write(lab: Stack, both: list[Service], zookeeper: Service) -> None:
-    """The client becomes a member, and the leader of ZooKeeper becomes a client."""
+    """The client becomes a member, and the ZooKeeper leader becomes a client."""
     leader = zookeeper.leader()
     others = [node for node in zookeeper.nodes if node != leader]
     judge(both, "member replaced", lambda: apply(lab, f"{', '.join(others)}, n4", leader))

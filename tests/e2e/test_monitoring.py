@@ -279,8 +279,8 @@ def test_faults_fire_and_resolve(lab: Stack, receiver: Receiver, browser: Browse
     assert seen["ClockOff", "web1"] == "warning"
     problems = lab.status()["problems"]
     assert any(problem.startswith("alert BackendEmpty: backend shop") for problem in problems), problems
-    assert f"the balancer of {other} does not run" in receiver.summaries
-    assert f"frontend plain of edge does not answer as it should at {VIP}" in receiver.summaries
+    assert f"the load balancer on {other} is not running" in receiver.summaries
+    assert f"frontend plain of edge gives no valid answer at {VIP}" in receiver.summaries
     shown = agree(lab, browser)
     assert (shown.state, shown.nodes["web1"], shown.holders[VIP]) == ("bad", "warn", sorted((holder, other)))
     assert f"{other}: haproxy does not run" in shown.problems
@@ -452,7 +452,7 @@ def test_prometheus_recovers_from_a_full_disk(lab: Stack, receiver: Receiver) ->
     wanted = {("PrometheusStoresNothing", "mon1")}
     filled = {"mon1": "dd if=/dev/zero of=/run/small/fill bs=1M count=30 2>/dev/null; true"}
     provoke(lab, receiver, filled, wanted, 4 * PATIENCE)
-    assert "keeps no metrics" in " ".join(lab.status()["problems"])
+    assert "stores no metrics" in " ".join(lab.status()["problems"])
     lab.on("mon1", "rm /run/small/fill")
     over(receiver, wanted)
     lab.on("mon1", LARGE)

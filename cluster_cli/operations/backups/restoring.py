@@ -22,7 +22,7 @@ from cluster_cli.runs.run import Run, recorded
 PLAN_SECONDS = 120.0
 GTID = re.compile(r"\d+-\d+-\d+(,\d+-\d+-\d+)*")
 PART = r"[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}(:[a-z_][a-z0-9_]*|:\d+(-\d+)?)+"
-GTID_SET = re.compile(rf"{PART}(,{PART})*", re.IGNORECASE)  # format of MySQL
+GTID_SET = re.compile(rf"{PART}(,{PART})*", re.IGNORECASE)  # MySQL's format
 NodeRequest = Mapping[str, str | bool | int]  # for its keys, see `Request` in cluster_node/backup/restore_plan.py
 SERVE = "systemctl start cluster-backup-scratch@{0} >&2; systemctl is-active cluster-backup-scratch@{0}"
 

@@ -19,7 +19,7 @@ GTID_SETS = (
 
 
 def next_sequence(live: Live, running: Sequence[str]) -> int:
-    """Return the next sequence number for GTIDs of MariaDB: more than a million beyond all used ones."""
+    """Return the next sequence number for MariaDB GTIDs: more than a million beyond all used ones."""
     domain, numbers = domain_id(live.workspace.topology, live.name), [0]
     for position in (*node_answers(live, running, BINLOG_POSITION), *backup_positions(live)):
         numbers += gtid_numbers.sequences(position, domain)
@@ -27,7 +27,7 @@ def next_sequence(live: Live, running: Sequence[str]) -> int:
 
 
 def used_gtids(live: Live, running: Sequence[str], before: str) -> GtidSet:
-    """Return the GTIDs of MySQL that count as used: all used ones, and a range of more than a million beyond them.
+    """Return the MySQL GTIDs that count as used: all used ones, and a range of more than a million beyond them.
 
     `before` is the GTID set that counted as used until now. It is included.
     """

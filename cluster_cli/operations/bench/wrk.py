@@ -34,7 +34,7 @@ def load(url: str, name: str, host: Host | None, *, connections: int, seconds: i
 
 
 def sticky(url: str, name: str, cookie: str, host: Host | None, *, clients: int, seconds: int) -> Sticky:
-    """Return whether clients that keep a cookie of haproxy stay with the server that it names."""
+    """Return whether clients that keep a haproxy cookie stay with the server that it names."""
     words = command(STICKY, url, name, threads=clients, connections=clients, seconds=seconds)
     return stickiness(generate([*words, "--", cookie], script(STICKY), host, seconds=seconds))
 

@@ -52,5 +52,5 @@ def noticed(workspace: Workspace, fault: Fault, began: float, ended: float) -> N
 
 
 def alert_names(text: str) -> Iterator[str]:
-    """Yield the names in an answer of Prometheus (its HTTP API, "Instant queries")."""
+    """Yield the names in a Prometheus response (its HTTP API, "Instant queries")."""
     yield from (row["metric"]["alertname"] for row in json.loads(text)["data"]["result"])

@@ -19,7 +19,7 @@ class FaultError(ClusterError):
 
 
 class ImpossibleError(FaultError):
-    """A fault that a node cannot have."""
+    """A fault that cannot be injected on this node."""
 
 
 SPARE_SECONDS = 5  # systemd stops the unit this long after the planned end, if the program still runs
@@ -68,8 +68,11 @@ def cut_power(victim: Victim) -> float:
 def login_path(host: Host) -> dict[str, Any]:
     """Return the endpoints of this machine's SSH connection to a node, as the node sees them.
 
-    The key `control` has the client's address. `own` and `ssh_port` have the address and the port of the server.
-    They come from $SSH_CONNECTION, which is read without sudo because sudo removes it.
+    The values come from $SSH_CONNECTION, which is read without sudo because sudo removes it. The keys are:
+
+        control: The address of this machine, the SSH client.
+        own: The address of the node to which the client is connected.
+        ssh_port: The port of the node's SSH server.
     """
     answer = ssh.run(host, "echo $SSH_CONNECTION", sudo=False)
     words = answer.out.split()
@@ -82,7 +85,7 @@ def login_path(host: Host) -> dict[str, Any]:
 def start(victim: Victim, request: Mapping[str, Any], seconds: float) -> float:
     """Start a fault that lasts for `seconds`. Return the Unix time at which it began.
 
-    Raises ImpossibleError if the node cannot have this fault, and FaultError if something else failed.
+    Raises ImpossibleError if this fault cannot be injected on the node, and FaultError if something else failed.
     """
     known = {"seconds": seconds, "lab": victim.workspace.topology.is_lab, **login_path(victim.host)}
     given = {"files": files_of("drill.fault"), "request": {**request, **known}, "limit": seconds + SPARE_SECONDS}

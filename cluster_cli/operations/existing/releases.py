@@ -95,7 +95,7 @@ def refuse_separate_galera(nodes: Sequence[str]) -> None:
     """Raise ClusterError for MariaDB without Galera, unless the topology names the package with it."""
     if nodes:
         raise ClusterError(
-            "the package of MariaDB does not contain Galera",
+            "the MariaDB package does not contain Galera",
             where=", ".join(nodes),
             why=f"from version 12.3, it is in the package {GALERA}, which is not tested",
             hint=f"nothing was changed. Use MariaDB 10.11 or 11.8, or add {GALERA} to system.packages",

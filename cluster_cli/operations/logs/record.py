@@ -81,7 +81,7 @@ def from_journal(node: str, row: Mapping[str, Any]) -> Record:
 
 
 def service(row: Mapping[str, Any]) -> str:
-    """Return the service that logged a journal entry, or the service that an entry of systemd is about.
+    """Return the service that logged a journal entry, or the service that an entry from systemd is about.
 
     The rules match those in the template sender.conf.j2 of the role `logs`.
     """

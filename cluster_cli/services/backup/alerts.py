@@ -12,6 +12,7 @@ from cluster_cli.topology.monitoring import Monitoring
 
 LAST_BACKUP = "cluster_backup_last_success_timestamp_seconds"
 MISSING = {"copies": "CopyMissing", "binlogs": "BinlogsMissing", "proof": "ProofMissing"}
+JOBS = {"copies": "backup", "binlogs": "backup of the binary logs", "proof": "successful restore test"}
 
 
 def alerts(topology: Topology, monitoring: Monitoring) -> Iterator[Alert]:
@@ -22,7 +23,7 @@ def alerts(topology: Topology, monitoring: Monitoring) -> Iterator[Alert]:
     yield from copies(topology, backup, urgent)
     if backup.files:
         yield from files(backup, urgent)
-    summary = "<instance> never backed up the cluster's own files (<kind>), or does not report it"
+    summary = "backup node <instance> reports no backup of the topology and the secrets (job: <kind>)"
     seconds = backup.overdue.copies // SECOND
     yield Alert("OwnFilesMissing", never_succeeded("own", {OWN_FILES: backup.nodes}), "warning", summary, seconds)
 
@@ -41,18 +42,18 @@ def copies(topology: Topology, backup: Backup, urgent: int) -> Iterator[Alert]:
         "BackupOld",
         " or ".join(old),
         "critical",
-        "the last backup (<kind>) of database <database> by <instance> is <duration> old",
+        "the last successful backup job (<kind>) for <database> on <instance> was <duration> ago",
         urgent,
     )
     yield Alert(
         "BackupFailed",
         'cluster_backup_failed{kind!="files"} == 1',
         "warning",
-        "the last backup (<kind>) of database <database> by <instance> failed",
+        "the last backup job (<kind>) for <database> on <instance> failed",
         urgent,
     )
     for kind, names in by_kind.items():
-        summary = "<instance> never made a backup (<kind>) of database <database>, or does not report any"
+        summary = f"backup node <instance> reports no {JOBS[kind]} of <database> (job: <kind>)"
         yield Alert(MISSING[kind], never_succeeded(kind, names), "critical", summary, limits[kind])
 
 
@@ -63,17 +64,17 @@ def files(backup: Backup, urgent: int) -> Iterator[Alert]:
         "FilesOld",
         f'time() - {LAST_BACKUP}{{kind="files"}} > {seconds}',
         "critical",
-        "the last copy of the files <database> by <instance> is <duration> old",
+        "the last backup of file set <database> on backup node <instance> is <duration> old",
         urgent,
     )
     yield Alert(
         "FilesFailed",
         'cluster_backup_failed{kind="files"} == 1',
         "warning",
-        "the last copy of the files <database> by <instance> failed",
+        "the last backup of file set <database> on backup node <instance> failed",
         urgent,
     )
-    summary = "<instance> never made a copy of the files <database>, or does not report any"
+    summary = "backup node <instance> reports no backup of file set <database>"
     backup_nodes = dict.fromkeys(backup.files, backup.nodes)
     yield Alert("FilesMissing", never_succeeded("files", backup_nodes), "critical", summary, seconds)
 

@@ -1,4 +1,4 @@
-"""The age of the last backups and test restores."""
+"""The age of the last backups and restore tests."""
 
 from collections.abc import Iterator, Mapping
 from datetime import UTC, datetime
@@ -17,18 +17,18 @@ from cluster_cli.topology.model import Topology
 
 QUESTION = "cat /var/lib/cluster-backup/state.json"
 # The kinds of runs for a database, a file set, a service with snapshots, and the cluster's own files. "copies" are
-# full and incremental backups, and "proof" is a test restore.
+# full and incremental backups, and "proof" is a restore test.
 KINDS, OF_FILES, OF_SNAPSHOTS, OWN = ("copies", "binlogs", "proof"), ("files",), ("files", "proof"), ("own",)
 OVERDUE = {
     "copies": "the last backup of {} is {} old",
     "binlogs": "the binary logs of {} were last fetched {} ago",
-    "proof": "the last test restore of {} is {} old",
+    "proof": "the last restore test of {} is {} old",
     "files": "the last backup of {} is {} old",
 }
 NEVER = {
     "copies": "there is no backup of {}",
     "binlogs": "the binary logs of {} were never fetched",
-    "proof": "no test restore of {} was made yet",
+    "proof": "no restore test of {} was made yet",
     "files": "there is no backup of {}",
     "own": "the {}'s own files were never backed up: cluster backup run cluster",
 }
@@ -108,7 +108,7 @@ def problems_of(topology: Topology, database: str, node: str, runs: Mapping[str,
 
 def kind_name(kind: str) -> str:
     """Return the name of a kind of run for messages."""
-    names = {"binlogs": "the last download of binary logs", "proof": "the last test restore"}
+    names = {"binlogs": "the last download of binary logs", "proof": "the last restore test"}
     return names.get(kind, "the last backup")
 
 

@@ -130,7 +130,7 @@ def set_for_role(topology: Topology, backup: Backup, name: str, file_set: FileSe
 
 
 def test_server_vars(topology: Topology) -> dict[str, list[str]]:
-    """Return the variables for test restores of snapshots; empty if no snapshots are backed up.
+    """Return the variables for restore tests of snapshots; empty if no snapshots are backed up.
 
     The variables name the packages of the servers, and the units of these packages that must not run.
     """

@@ -32,14 +32,14 @@ def alerts(topology: Topology, monitoring: Monitoring) -> Iterator[Alert]:
         "CacheReplicaDisconnected",
         "cluster_cache_connected == 0",
         "warning",
-        "<instance> does not follow the primary of cache <cache>",
+        "<instance> is not replicating from the primary of cache <cache>",
         NOT_URGENT * now,
     )
     yield Alert(
         "CacheNoFailover",
         "cluster_cache_majority == 0",
         "critical",
-        "Sentinel on <instance> reaches no majority, so no node would replace the primary of cache <cache>",
+        "Sentinel on <instance> cannot reach a majority of Sentinels, so cache <cache> cannot fail over",
         now,
     )
     if refusing := [name for name, cache in caches.items() if cache.eviction == "noeviction"]:
@@ -47,6 +47,6 @@ def alerts(topology: Topology, monitoring: Monitoring) -> Iterator[Alert]:
             "CacheFilling",
             f'100 * cluster_cache_memory_share{{cache=~"{"|".join(refusing)}"}} > {FULL_PERCENT}',
             "warning",
-            "cache <cache> on <instance> uses <value> % of its memory, and will refuse writes",
+            "cache <cache> on <instance> uses <value> % of its memory limit, and will refuse writes at 100 %",
             now,
         )

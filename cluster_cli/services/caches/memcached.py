@@ -78,7 +78,7 @@ def settings_have_an_effect(topology: Topology) -> Iterator[Problem]:
             yield Problem(("caches", name, field), what, "remove it, or use `engine: redis`")
         for account, row in cache.accounts.items():
             for field in sorted(row.model_fields_set):
-                what = "all accounts of memcached can read and write all keys"
+                what = "all memcached accounts can read and write all keys"
                 yield Problem(
                     ("caches", name, "accounts", account, field), what, "remove it, or use `engine: redis`"
                 )

@@ -20,7 +20,7 @@ def alerts(topology: Topology, monitoring: Monitoring) -> Iterator[Alert]:
         "CoordinationNoLeader",
         " or ".join(engine.leaderless for engine in engines),
         "critical",
-        "the coordination service on <instance> sees no majority of its nodes, so it accepts no writes",
+        "the coordination service on <instance> cannot reach a majority of its nodes, so it accepts no writes",
         now,
     )
     yield Alert(

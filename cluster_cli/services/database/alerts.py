@@ -27,14 +27,14 @@ def alerts(topology: Topology, monitoring: Monitoring) -> Iterator[Alert]:
             "DatabaseTwoWriters",
             f'count by (database) (cluster_database_writable{{database=~"{"|".join(alone)}"}} == 1) > 1',
             "critical",
-            "<value> nodes of database <database> take writes at once",
+            "<value> nodes of database <database> take writes at the same time",
             now,
         )
     yield Alert(
         "DatabaseServerDown",
         "mysql_up == 0",
         "critical",
-        "the database server of <instance> does not answer",
+        "the database server on <instance> does not answer",
         now,
     )
     yield Alert(
@@ -49,7 +49,7 @@ def alerts(topology: Topology, monitoring: Monitoring) -> Iterator[Alert]:
         "DatabaseConnections",
         f"100 * mysql_global_status_threads_connected / mysql_global_variables_max_connections > {limit}",
         "warning",
-        "the database server of <instance> has <value> % of its connections in use",
+        "the database server on <instance> uses <value> % of its connection limit",
         now,
     )
     yield from replicating({name: each for name, each in known.items() if each.mode == "replication"}, now)
@@ -65,7 +65,7 @@ def replicating(known: dict[str, Database], now: int) -> Iterator[Alert]:
         "ReplicationStopped",
         "cluster_database_replication_running == 0",
         "critical",
-        "<instance> does not follow the primary of database <database>",
+        "<instance> is not replicating from the primary of database <database>",
         now,
     )
     yield Alert(
@@ -79,7 +79,7 @@ def replicating(known: dict[str, Database], now: int) -> Iterator[Alert]:
         "WritesUnacknowledged",
         "cluster_database_acknowledging_replicas == 0",
         "critical",
-        "no replica acknowledges what <instance> writes to database <database>",
+        "no replica acknowledges the writes of <instance>, the primary of database <database>",
         now,
     )
 
@@ -101,7 +101,7 @@ def standing_by(known: dict[str, Database], now: int) -> Iterator[Alert]:
         "StandbyStopped",
         "cluster_standby_follows == 0",
         "warning",
-        "the standby of database <database> on <instance> does not follow it",
+        "the standby of database <database> on <instance> is not replicating",
         NOT_URGENT * now,
     )
     metric = "cluster_standby_lag_seconds"
@@ -114,7 +114,7 @@ def standing_by(known: dict[str, Database], now: int) -> Iterator[Alert]:
         "StandbyLagging",
         " or ".join(late),
         "warning",
-        "the standby of database <database> on <instance> is <duration> behind, more than configured",
+        "the standby of database <database> on <instance> is <duration> behind, more than its configured delay",
         NOT_URGENT * now,
     )
 
@@ -138,7 +138,7 @@ def grouped(known: dict[str, Database], now: int) -> Iterator[Alert]:
         "QuorumLost",
         "cluster_database_quorum == 0",
         "critical",
-        "<instance> sees no majority of database <database>",
+        "<instance> cannot reach a majority of the nodes of database <database>",
         now,
     )
     sizes = (f'cluster_database_members{{database="{name}"}} < {len(each.voters)}' for name, each in known.items())

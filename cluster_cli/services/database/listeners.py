@@ -45,5 +45,5 @@ def copies(database: Database) -> tuple[tuple[int, str], ...]:
     """Return the ports that are open only while a node receives data from another node, with their purpose."""
     if database.engine == "mysql":
         return ()  # the clone plugin uses the server's port
-    whole = (STATE_TRANSFER, "a copy")
-    return (whole, (INCREMENTAL, "what was missed")) if database.mode == "galera" else (whole,)
+    whole = (STATE_TRANSFER, "full data transfer")
+    return (whole, (INCREMENTAL, "incremental data transfer")) if database.mode == "galera" else (whole,)

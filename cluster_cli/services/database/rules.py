@@ -108,7 +108,7 @@ def delayed_nodes_are_replicas(topology: Topology) -> Iterator[Problem]:
 
 
 def standbys_hold_no_data(topology: Topology) -> Iterator[Problem]:
-    """Report standbys of MySQL, and standbys that hold data of a database."""
+    """Report standbys of MySQL databases, and standbys that hold data of a database."""
     holds = {node: name for name, database in topology.databases.items() for node in database.nodes}
     for name, database in topology.databases.items():
         path: FieldPath = ("databases", name, "standby")

@@ -45,7 +45,7 @@ def on_node(cluster: Cluster, node: str) -> Iterator[Role]:
 
 
 def log_files(topology: Topology, node: str) -> Iterator[tuple[str, str]]:
-    """Yield the log of MySQL; MariaDB writes to the journal."""
+    """Yield the MySQL log file; MariaDB writes to the journal."""
     if any(each.engine == "mysql" for each in by_node.databases(topology).get(node, {}).values()):
         yield "mysql", "/var/log/mysql/error.log"
 

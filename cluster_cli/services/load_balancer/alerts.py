@@ -23,14 +23,14 @@ def alerts(topology: Topology, monitoring: Monitoring) -> Iterator[Alert]:
             "VirtualIpUnheld",
             absent("cluster_virtual_ip_held", "address", vips),
             "critical",
-            "no node holds <address>: clients cannot connect",
+            "no node holds virtual IP <address>: clients cannot connect",
             now,
         )
         yield Alert(
             "VirtualIpHeldTwice",
             "count by (address) (cluster_virtual_ip_held == 1) > 1",
             "critical",
-            "<value> nodes hold <address> at once",
+            "<value> nodes hold virtual IP <address> at the same time",
             now,
         )
     if topology.load_balancers:
@@ -39,7 +39,7 @@ def alerts(topology: Topology, monitoring: Monitoring) -> Iterator[Alert]:
             "BalancerDown",
             f'cluster_unit_active{{unit=~"haproxy|nginx",balances="yes"}} == 0 or ({missing})',
             "critical",
-            "the balancer of <instance> does not run",
+            "the load balancer on <instance> is not running",
             now,
         )
     yield from pools(topology, now)
@@ -56,7 +56,7 @@ def alerts(topology: Topology, monitoring: Monitoring) -> Iterator[Alert]:
         f"100 * sum {BY} ({errors}) / sum {BY} ({answers}) > {limits.error_percent}"
         f" unless max {BY} ({always_up}) == 0",  # alert BackendEmpty covers a backend without servers
         "critical",
-        f"<value> % of what {backend} answers are errors",
+        f"<value> % of the responses of {backend} are server errors (5xx)",
         now,
     )
     yield Alert(
@@ -73,7 +73,7 @@ def alerts(topology: Topology, monitoring: Monitoring) -> Iterator[Alert]:
         " / max by (instance) (haproxy_frontend_limit_sessions)"
         f" > {limits.connections_percent}",
         "warning",
-        "the balancer of <instance> has <value> % of its connections in use",
+        "the load balancer on <instance> uses <value> % of its connection limit",
         now,
     )
 
@@ -116,6 +116,6 @@ def pools(topology: Topology, now: int) -> Iterator[Alert]:
             "BackendEmpty",
             " or ".join(empty),
             "critical",
-            f"{backend} has no server left: clients get errors",
+            f"{backend} has no healthy server: clients get errors",
             now,
         )

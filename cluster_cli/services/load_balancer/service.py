@@ -38,7 +38,7 @@ def operable(topology: Topology, node: str) -> Iterator[RestartableUnit]:
 
 
 def log_files(topology: Topology, node: str) -> Iterator[tuple[str, str]]:
-    """Yield the logs of nginx; haproxy writes to the journal."""
+    """Yield the nginx log files; haproxy writes to the journal."""
     found = balancer_of(topology, node)
     if found and found[1].engine == "nginx":
         yield "nginx", "/var/log/nginx/*.log"

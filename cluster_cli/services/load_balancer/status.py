@@ -68,7 +68,7 @@ def probed_servers(outcome: Outcome) -> dict[str, dict[str, bool]]:
 
 
 def marked_down(outcome: Outcome) -> set[tuple[str, str]]:
-    """Return the servers of nginx that get no requests, as (backend, server)."""
+    """Return the nginx upstream servers that get no requests, as (backend, server)."""
     rows = (line.partition(" ") for line in outcome.stdout.splitlines())
     # An upstream is named MODE_BACKEND.
     return {(upstream.partition("_")[2], server) for upstream, _, server in rows}

@@ -17,8 +17,8 @@ def alerts(topology: Topology, monitoring: Monitoring) -> Iterator[Alert]:
         "LogsNotTaken",
         "cluster_logs_taken == 0",
         "warning",
-        "<instance> accepts no logs: its disk is full, or its port is closed. The nodes keep theirs as long as"
-        " they can",
+        "log receiver <instance> accepts no logs: its disk is full, or its port is closed. The other nodes queue"
+        " their logs until their queues are full",
         urgent,
     )
     if not topology.logs.ship:
@@ -27,20 +27,20 @@ def alerts(topology: Topology, monitoring: Monitoring) -> Iterator[Alert]:
         "LogsNotShipped",
         f"{behind} > {NOT_URGENT * urgent}",
         "warning",
-        "<endpoint> lacks the logs of the last <duration> from <instance>",
+        "<instance> has not forwarded the logs of the last <duration> to <endpoint>",
         urgent,
     )
     yield Alert(
         "LogsLost",
         f"increase(cluster_logs_lost_bytes_total[{span}]) > 0",
         "warning",
-        "<instance> removed logs before it could send them to <endpoint>",
+        "<instance> deleted logs before it could forward them to <endpoint>",
         0,
     )
     yield Alert(
         "LogsRefused",
         f"increase(cluster_logs_refused_records_total[{span}]) > 0",
         "warning",
-        "<endpoint> permanently refused records of <instance>",
+        "<endpoint> permanently rejected log records that <instance> forwarded",
         0,
     )

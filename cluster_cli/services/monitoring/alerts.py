@@ -90,35 +90,35 @@ def node_alerts(monitoring: Monitoring) -> Iterator[Alert]:
         f'cluster_unit_active{{unit!~"{GRAFANA}|haproxy|nginx"}} == 0'
         ' or cluster_unit_active{unit="nginx",balances="no"} == 0',
         "critical",
-        "<unit> does not run on <instance>",
+        "<unit> is not running on <instance>",
         urgent,
     )
     yield Alert(
         "ClockOff",
         f"cluster_clock_synchronised == 0 or abs(cluster_clock_offset_seconds) > {offset:g}",
         "warning",
-        "the clock of <instance> is not synchronised, or too far off",
+        "the clock of <instance> is not synchronised, or its offset is too large",
         urgent,
     )
     yield Alert(
         "DiskFilling",
         f"{space} > {warn}",
         "warning",
-        "<mountpoint> of <instance> is <value> % full",
+        "file system <mountpoint> on <instance> is <value> % full",
         not_urgent,
     )
     yield Alert(
         "DiskFull",
         f"{space} > {full:g}",
         "critical",
-        "<mountpoint> of <instance> is <value> % full",
+        "file system <mountpoint> on <instance> is <value> % full",
         urgent,
     )
     yield Alert(
         "InodesFilling",
         f"{inodes} > {warn}",
         "warning",
-        "<mountpoint> of <instance> has <value> % of its inodes in use: too many files",
+        "file system <mountpoint> on <instance> has <value> % of its inodes in use: too many files",
         not_urgent,
     )
     yield Alert(
@@ -133,21 +133,21 @@ def node_alerts(monitoring: Monitoring) -> Iterator[Alert]:
         "CertificateExpiring",
         f"{left} / {life} < {QUARTER}",
         "warning",
-        "certificate <certificate> of <instance> was not renewed in time",
+        "certificate <certificate> on <instance> was not renewed in time",
         not_urgent,
     )
     yield Alert(
         "CertificateAlmostExpired",
         f"{left} / {life} < {TWELFTH}",
         "critical",
-        "certificate <certificate> of <instance> expires soon",
+        "certificate <certificate> on <instance> expires soon",
         urgent,
     )
     yield Alert(
         "ConfigDrift",
         "cluster_file_changed == 1",
         "warning",
-        "<path> on <instance> was changed by something other than cluster",
+        "<path> on <instance> was changed after cluster wrote it",
         not_urgent,
     )
     yield Alert(
@@ -170,7 +170,7 @@ def frontend_alerts(topology: Topology, monitoring: Monitoring) -> Iterator[Aler
         "FrontendFailing",
         f"{BY} (probe_success) == 0",
         "critical",
-        "frontend <frontend> of <balancer> does not answer as it should at <address>",
+        "frontend <frontend> of <balancer> gives no valid answer at <address>",
         urgent,
     )
     slow = f"avg_over_time(probe_duration_seconds[{rate_window(monitoring)}]) and probe_success == 1"
@@ -187,7 +187,7 @@ def frontend_alerts(topology: Topology, monitoring: Monitoring) -> Iterator[Aler
             "FrontendCertificateEnds",
             f"{BY} (probe_ssl_earliest_cert_expiry - time()) < {limit}",
             "warning",
-            "the certificate that frontend <frontend> of <balancer> has at <address> expires in <duration>",
+            "the certificate that frontend <frontend> of <balancer> presents at <address> expires in <duration>",
             NOT_URGENT * urgent,
         )
 
@@ -199,21 +199,21 @@ def monitoring_alerts(monitoring: Monitoring, monitoring_node: str) -> Iterator[
         "TargetMissing",
         f'up{{job!~"haproxy|{PROBE_JOB}"}} == 0 and {REACHED}',
         "warning",
-        "<instance> serves no metrics of <job>",
+        "Prometheus cannot scrape job <job> on <instance>",
         urgent,
     )
     yield Alert(
         "PrometheusConfigRefused",
         "prometheus_config_last_reload_successful == 0",
         "critical",
-        "Prometheus of <instance> runs with an old configuration, since it refused the new one",
+        "Prometheus on <instance> runs with an old configuration, because it rejected the new one",
         urgent,
     )
     yield Alert(
         "PrometheusRulesFailing",
         f"sum by (instance) (increase(prometheus_rule_evaluation_failures_total[{span}])) > 0",
         "critical",
-        "Prometheus of <instance> cannot evaluate its alerts",
+        "Prometheus on <instance> cannot evaluate some of its rules",
         urgent,
     )
     yield Alert(
@@ -221,7 +221,7 @@ def monitoring_alerts(monitoring: Monitoring, monitoring_node: str) -> Iterator[
         f"increase(prometheus_tsdb_compactions_failed_total[{span}]) > 0"
         f" or increase(prometheus_tsdb_head_truncations_failed_total[{span}]) > 0",
         "warning",
-        "Prometheus of <instance> cannot store its metrics: is the disk full?",
+        "Prometheus on <instance> cannot store its metrics: is the disk full?",
         urgent,
     )
     outdated = seconds_until_old(monitoring)
@@ -229,21 +229,21 @@ def monitoring_alerts(monitoring: Monitoring, monitoring_node: str) -> Iterator[
         "PrometheusStoresNothing",
         f'absent_over_time(up{{instance="{monitoring_node}"}}[{outdated}s])',
         "critical",
-        "Prometheus of <instance> keeps no metrics, so it detects no problems: is its disk full?",
+        "Prometheus on <instance> stores no metrics, so it detects no problems: is its disk full?",
         outdated,
     )
     yield Alert(
         "AlertsUnsent",
         f"sum by (instance) (increase(prometheus_notifications_dropped_total[{span}])) > 0",
         "critical",
-        "Prometheus of <instance> cannot send alerts to Alertmanager",
+        "Prometheus on <instance> cannot send alerts to Alertmanager",
         urgent,
     )
     yield Alert(
         "NotificationsFailing",
         f"sum by (instance, integration) (increase(alertmanager_notifications_failed_total[{span}])) > 0",
         "critical",
-        "Alertmanager of <instance> cannot send notifications by <integration>",
+        "Alertmanager on <instance> cannot send notifications by <integration>",
         urgent,
     )
     if monitoring.grafana:
@@ -251,7 +251,7 @@ def monitoring_alerts(monitoring: Monitoring, monitoring_node: str) -> Iterator[
             "GrafanaDown",
             f'cluster_unit_active{{unit="{GRAFANA}"}} == 0',
             "warning",
-            "Grafana does not run on <instance>",
+            "Grafana is not running on <instance>",
             NOT_URGENT * urgent,
         )
     if len(monitoring.nodes) > 1:
@@ -259,6 +259,6 @@ def monitoring_alerts(monitoring: Monitoring, monitoring_node: str) -> Iterator[
             "AlertmanagersApart",
             f"alertmanager_cluster_members < {len(monitoring.nodes)}",
             "warning",
-            "Alertmanager of <instance> sees only <value> instances: notifications may be sent twice",
+            "Alertmanager on <instance> sees only <value> cluster members: notifications may be sent twice",
             urgent,
         )

@@ -51,14 +51,14 @@ def running_out(topology: Topology, monitoring: Monitoring) -> Iterator[Alert]:
         "DiskFillsSoon",
         runs_out("node_filesystem_avail_bytes", "node_filesystem_size_bytes", slow),
         "warning",
-        f"<mountpoint> of <instance> will be full in {slow_words} at the current rate",
+        f"<mountpoint> on <instance> will be full in {slow_words} at the current rate",
         not_urgent,
     )
     yield Alert(
         "InodesFillSoon",
         runs_out("node_filesystem_files_free", "node_filesystem_files", slow),
         "warning",
-        f"<mountpoint> of <instance> will have no inodes left in {slow_words} at the current rate",
+        f"<mountpoint> on <instance> will have no inodes left in {slow_words} at the current rate",
         not_urgent,
     )
     if topology.databases:
@@ -67,7 +67,7 @@ def running_out(topology: Topology, monitoring: Monitoring) -> Iterator[Alert]:
             "DatabaseConnectionsEndSoon",
             runs_out(f"({most} - mysql_global_status_threads_connected)", most, quick, step=MINUTE),
             "warning",
-            f"the database server of <instance> will run out of connections in {quick_words} at the current rate",
+            f"the database server on <instance> will run out of connections in {quick_words} at the current rate",
             not_urgent,
         )
     if any(balancer.engine == "haproxy" for balancer in topology.load_balancers.values()):
@@ -76,7 +76,7 @@ def running_out(topology: Topology, monitoring: Monitoring) -> Iterator[Alert]:
             "FrontendSessionsEndSoon",
             runs_out(f"({most} - haproxy_frontend_current_sessions)", most, quick, step=MINUTE),
             "warning",
-            f"frontend <proxy> of <instance> will have no sessions left in {quick_words} at the current rate",
+            f"frontend <proxy> on <instance> will reach its session limit in {quick_words} at the current rate",
             not_urgent,
         )
     drifts = [
@@ -89,7 +89,7 @@ def running_out(topology: Topology, monitoring: Monitoring) -> Iterator[Alert]:
             "ReplicationDrifting",
             " or ".join(drifts),
             "warning",
-            "<instance> is <duration> behind the primary of database <database>, increasing, and too far "
+            "<instance> is <duration> behind the primary of database <database>, and will exceed max_lag "
             f"in {slow_words} at the current rate",
             not_urgent,
         )
@@ -135,7 +135,7 @@ def unusual_traffic(topology: Topology, monitoring: Monitoring) -> Iterator[Aler
         f"({times} > {TWICE} or {times} < {1 / TWICE}) and abs(proxy:requests:zscore) > {UNUSUAL}"
         f" and proxy:requests:usual > {LEAST_REQUESTS}",
         "warning",
-        f"{backend} gets <value> times the requests it got at this hour on other days",
+        f"{backend} gets <value> times as many requests as at this hour on previous days",
         not_urgent,
     )
     yield Alert(
@@ -143,7 +143,7 @@ def unusual_traffic(topology: Topology, monitoring: Monitoring) -> Iterator[Aler
         f"proxy:latency:rate > {limit / TENTH:g} <= {limit:g} and proxy:latency:zscore > {UNUSUAL}"
         f" and proxy:latency:rate > {TWICE} * proxy:latency:usual",
         "warning",
-        f"servers of {backend} take <duration> to answer, far more than at this hour on other days",
+        f"servers of {backend} take <duration> to answer, far longer than at this hour on previous days",
         not_urgent,
     )
 

@@ -35,7 +35,7 @@ def firing_alerts(answers: Mapping[str, Outcome]) -> list[Row]:
 
 
 def alert_row(alert: Mapping[str, Any]) -> Row:
-    """Return an alert of Alertmanager in the form that the status document has."""
+    """Return an alert from Alertmanager in the form that the status document has."""
     labels, annotations = dict(alert["labels"]), alert.get("annotations", {})
     return {
         "name": labels.pop("alertname", ""),

@@ -56,7 +56,7 @@ def sources(topology: Topology, node: str) -> list[Vars]:
 
 
 def repository(topology: Topology, access: Access, node: str) -> Vars:
-    """Return the package repository of Grafana; empty if there is none.
+    """Return the Grafana package repository; empty if there is none.
 
     Unless the repository has a `pin`, it is used only for the Grafana package.
     """
@@ -99,7 +99,7 @@ GRAFANA = Service(
     secrets=(
         SecretDeclaration(
             "grafana_password",
-            'the password of the administrator of Grafana (user "admin")',
+            'the password of the Grafana administrator (user "admin")',
             password,
             needed_with_grafana("grafana_password"),
             stages=("grafana",),

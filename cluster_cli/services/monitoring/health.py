@@ -95,7 +95,7 @@ def problems(cluster: Cluster) -> Iterator[Problem]:
     if topology.logs and topology.logs.ship and topology.monitoring:
         late = LOGS_BEHIND_SECONDS + MAX_AGE_INTERVALS * topology.monitoring.interval // SECOND
         behind = f"time() - cluster_logs_shipped_until_timestamp_seconds > {late}"
-        yield Problem("LogsBehind", behind, "<instance>: <endpoint> lacks the logs of the last <duration>")
+        yield Problem("LogsBehind", behind, "<instance> is <duration> late in forwarding logs to <endpoint>")
     yield Problem("alert", 'ALERTS{alertstate="firing",severity="critical"}', "alert <alertname>")
 
 
@@ -115,7 +115,7 @@ def nodes() -> Iterator[Problem]:
     yield Problem(
         "ClockOff",
         f"cluster_clock_synchronised == 0 or abs(cluster_clock_offset_seconds) > {MAX_OFFSET_SECONDS:g}",
-        "<instance>: the clock is not synchronised, or too far off",
+        "<instance>: the clock is not synchronised, or its offset is too large",
     )
     yield Problem(
         "CertificateEnds",

@@ -215,7 +215,7 @@ def node_exporter_vars(topology: Topology, node: str, roles: Sequence[Role]) -> 
 
 
 def jobs(cluster: Cluster) -> list[Vars]:
-    """Return the jobs of Prometheus: the metrics that services declare, and those of the monitoring nodes."""
+    """Return the Prometheus scrape jobs: the metrics that services declare, and those of the monitoring nodes."""
     topology = cluster.topology
     monitoring_nodes = topology.monitoring.nodes if topology.monitoring else ()
     nodes_by_job: dict[tuple[str, int], list[str]] = {}

@@ -2,7 +2,7 @@
 # Settings that need more than this file (machines, your software, external servers) are examples in comments.
 # For existing machines, set `provider: existing`, your subnet, and an address for each node.
 name: {name} # lower-case letters, digits and "-"; also the domain of the nodes: {name}.internal
-provider: podman # or docker; use `existing` for machines that you already have
+provider: podman # or `docker`; use `existing` for machines that you already have
 
 network:
   subnet: "{net}.0/24" # derived from the cluster's name; required for existing machines
@@ -12,7 +12,7 @@ network:
 # networks:
 #   management: {subnet: 10.0.1.0/24} # for SSH, Ansible and the statistics pages
 #   service: {subnet: 10.0.2.0/24} # for clients: frontends and virtual IPs are only on this network
-#   storage: # for replication and disks
+#   storage: # reserved; no service uses it yet
 #     subnet: 10.0.3.0/24
 #     nodes: [db1, db2] # default: in a lab all nodes, otherwise the nodes with an address in this subnet
 
@@ -83,11 +83,11 @@ system:
 
 time:
   servers: [lb1, lb2] # nodes that serve time to the others
-  # upstream: [ntp1.example.com, ntp2.example.com] # their time sources; without any, one follows the other
+  # upstream: [ntp1.example.com, ntp2.example.com] # their time sources; without any, they only agree with each other
 
 load_balancers:
   edge:
-    engine: haproxy # or nginx, which has no active health checks
+    engine: haproxy # or `nginx`, which has no active health checks
     nodes: [lb1, lb2]
     virtual_ips: # each node holds one address, and takes over the other address if the other node fails
       - address: "{net}.100"
@@ -101,7 +101,7 @@ load_balancers:
       # - {address: 198.51.100.7, prefix: 28, interface: eth1} # an address outside the networks above
     vrrp:
       advert_interval: 100ms # a failed node is noticed after a little more than three of these intervals
-      mode: unicast # or multicast
+      mode: unicast # or `multicast`
       preempt: true # the preferred node takes its address back when it returns
       # interface: eth0 # default: the interface that has the node's address
       # config: | # your own blocks for keepalived.conf
@@ -131,7 +131,7 @@ load_balancers:
       # queue:
       #   bind: 5672
       #   address: 10.0.0.101 # on this virtual IP only
-      #   mode: tcp # tcp forwards connections; http forwards requests
+      #   mode: tcp # `tcp` forwards connections; `http` forwards requests
       #   accept_proxy: true # other proxies in front send the PROXY protocol
       #   backend: queue
     backends:
@@ -139,9 +139,9 @@ load_balancers:
         nodes: [web1, web2]
         port: 80
         mode: http
-        balance: roundrobin # or leastconn (the least busy server), or source (by the client's address)
+        balance: roundrobin # or `leastconn` (the least busy server), or `source` (by the client's address)
         check:
-          type: http # or tcp (only connect), or none (servers always count as healthy)
+          type: http # or `tcp` (only connect), or `none` (servers always count as healthy)
           port: 80 # default: the port of the backend
           path: /healthz
           host: "www.{name}.internal" # Host header
@@ -150,7 +150,7 @@ load_balancers:
           timeout: 500ms
           fall: 2 # failed checks until a server is down
           rise: 2 # successful checks until it is up again
-        sticky: cookie # a cookie keeps a client on its server; or source (by the client's address), or none
+        sticky: cookie # a cookie keeps a client on its server; or `source` (by the client's address), or `none`
         retries: 3
         retry_timeouts: false # whether a GET that takes too long is also sent to another server
         connect_timeout: 500ms
@@ -159,7 +159,7 @@ load_balancers:
         # error_page: pages/503.html # the page that clients get while no server is up
       # api: # an application that runs on nodes and on external servers
       #   port: 3000
-      #   protocol: grpc # default: http/1.1; h2: HTTP/2
+      #   protocol: grpc # or `h2` for HTTP/2; default: `http/1.1`
       #   servers:
       #     blue: {node: web1, weight: 2}
       #     green: {node: web1, port: 3001, options: maxconn 100}
@@ -175,7 +175,7 @@ load_balancers:
       #   one_at_a_time: true # one server gets all connections while it is up; only for haproxy in mode tcp
     stats: # the load balancer's statistics page and metrics, on each node's own address
       port: 8404
-      # allow: [10.0.0.0/24, 10.8.0.0/16] # who may read them; default: the nodes; operators always may
+      # allow: [10.0.0.0/24, 10.8.0.0/16] # who may read the statistics; default: the nodes; operators always may
     max_connections: 4000 # per node
     client_timeout: 30s
     # config: | # your own sections of haproxy.cfg
@@ -184,7 +184,7 @@ load_balancers:
 web:
   www:
     nodes: [web1, web2]
-    engine: nginx # or apache
+    engine: nginx # or `apache`
     port: 80
     health_path: /healthz
     # site: site # directory with your files, relative to this file; default: a page that names the node
@@ -192,41 +192,41 @@ web:
 
 databases:
   main:
-    engine: mariadb # or mysql
+    engine: mariadb # or `mysql`
     mode: galera # every node has every acknowledged write, and a majority must be up; use three or five nodes
     nodes: [db1, db2, db3]
     # arbiter: web1 # for galera on two nodes: a third node that votes and holds no data
-    through: edge # the load balancer that clients use; default: they connect to the nodes
+    through: edge # the load balancer that clients use; default: clients connect directly to the nodes
     ports: {write: 3306, read: 3307} # on the load balancer: to the writer node, and to any up-to-date node
     schemas: [shop] # created when missing, and never dropped
     accounts: # for applications; `cluster secrets show database_main.shop` shows the password
       shop:
         schemas: [shop]
-        rights: write # or read; or owner, which also allows creating and altering tables
-    settings: {innodb_buffer_pool_size: 128M, max_connections: 100} # server variables, except those that keep data safe
+        rights: write # or `read`; or `owner`, which also allows creating and altering tables
+    settings: {innodb_buffer_pool_size: 128M, max_connections: 100} # server variables; unsafe ones are refused
     # my_cnf: "plugin_load_add = server_audit" # other lines for the server's configuration
     # delayed: {db4: 1h} # only in mode replication: a replica that applies writes later, to recover from mistakes
     # standby: {web2: 1h} # a delayed copy on a node that is not a member of the database
     # spares: [free1] # nodes that can replace a lost node, with `cluster db replace`
     max_lag: 10s # how far a node may be behind and still get reads
-    memory_percent: 40 # share of the node's memory for the cache of rows
+    memory_percent: 40 # percentage of the node's memory for the InnoDB buffer pool
     backup: # overrides the section `backup` below for this database; `enabled: false` turns backups off
       incremental: "*-*-* 01,13:00"
 
 caches: # Redis or Valkey: a primary, its replicas, and Sentinels that promote a replica if the primary fails
   sessions:
-    engine: redis # or valkey, which Debian 12 does not have
+    engine: redis # or `valkey`, which Debian 12 does not have
     nodes: [db1, db2, db3]
     # sentinels: [db1, db2, web1] # for a cache on two nodes, add a third node that only votes
-    # through: edge # the load balancer that finds the primary for clients; default: they ask Sentinel
+    # through: edge # the load balancer that finds the primary for clients; default: clients ask Sentinel
     port: 6379
     memory: 64m
-    eviction: noeviction # refuse writes when memory is full; or allkeys-lru: delete the least recently used keys
-    persistence: snapshots # or log (store every write), or off (all data is lost if all nodes fail)
+    eviction: noeviction # refuse writes when memory is full; or `allkeys-lru`: delete the least recently used keys
+    persistence: snapshots # or `log` (store every write), or `off` (all data is lost if all nodes fail)
     min_replicas_to_write: 1
     backup: true # backup nodes keep snapshots, and test them
     accounts: # `cluster secrets show cache_sessions.shop` shows the password
-      shop: {keys: ["*"], rights: write} # or read; or owner, which also allows listing and deleting all keys
+      shop: {keys: ["*"], rights: write} # or `read`; or `owner`, which also allows listing and deleting all keys
   # pages: {engine: memcached, nodes: [web1, web2], tls: true} # independent servers; with `accounts`, clients log in
 
 shares: # files that several nodes read and write
@@ -238,11 +238,11 @@ shares: # files that several nodes read and write
 
 coordination: # small stores for locks, leader elections and configuration
   locks:
-    engine: etcd # or zookeeper
-    nodes: [lb1, lb2, web1] # three, or five; a majority must work
+    engine: etcd # or `zookeeper`
+    nodes: [lb1, lb2, web1] # three or five nodes; a majority must be up
     clients: [web2] # other nodes that can connect
     accounts: # for applications; `cluster secrets show coordination_locks.shop` shows the password
-      shop: {prefixes: [/shop/], rights: write} # access to the keys with these prefixes; rights: write or read
+      shop: {prefixes: [/shop/], rights: write} # access to the keys with these prefixes; `rights` is `write` or `read`
     quota: 2g # the size limit of the data, beyond which writes fail; for ZooKeeper, use `memory: 512m` instead
     backup: true # backup nodes keep snapshots, and test them
 
@@ -256,7 +256,7 @@ backup: # backups of files and of all databases; those of databases are tested b
   #       bucket: shop-backups # must exist
   #       prefix: clusters/shop # default: the cluster's name; each node uses its own path below the prefix
   #       region: eu-central-1 # default: the region that the store reports
-  #       bucket_lookup: dns # or path; default: chosen automatically
+  #       bucket_lookup: dns # or `path`; default: chosen automatically
   #       authority: store.pem # CA certificate of the store, if it is not a public one
   #       access_key_id: s3_key_id # names of secrets that you add: ansible-vault edit secrets.yml
   #       secret_access_key: s3_key
@@ -270,9 +270,9 @@ backup: # backups of files and of all databases; those of databases are tested b
   keep: {daily: 7, weekly: 5, monthly: 6, binlogs: 14d} # full backups to keep; binlogs: the point-in-time window
   overdue: {copies: 2d, binlogs: 15m, proof: 2d, files: 2d} # `cluster status` reports backups older than this
   files: # files to back up, on any nodes except the backup nodes
-    site: {nodes: [web1], paths: [/srv/www], fetched: "*-*-* 00,12:00"} # `fetched` overrides schedule.files
-  compression: auto # off, or max
-  # megabytes_per_second: 50 # limit for reading from a database's node
+    site: {nodes: [web1], paths: [/srv/www], fetched: "*-*-* 00,12:00"} # `fetched` overrides `schedule.files`
+  compression: auto # or `off`, or `max`
+  # megabytes_per_second: 50 # the maximum rate at which a backup reads from a database node
 
 monitoring: # metrics of all nodes, and alerts
   nodes: [lb1, lb2] # each has all metrics and evaluates all alerts; you are notified once
@@ -283,7 +283,7 @@ monitoring: # metrics of all nodes, and alerts
   # grafana: {repository: grafana} # dashboards; Debian has no Grafana, so name a repository under `system`
   # receivers: # who is notified; tokens and passwords are names of secrets (add them: ansible-vault edit secrets.yml)
   #   pager:
-  #     webhook: {url: "https://pager.example.com/hook", token: pager_token} # or url_secret: NAME
+  #     webhook: {url: "https://pager.example.com/hook", token: pager_token} # or `url_secret: NAME`
   #     severities: [critical]
   #     repeat: 1h # how often alerts that still fire are repeated
   #   people:
@@ -306,9 +306,9 @@ monitoring: # metrics of all nodes, and alerts
 
 own_files: {nodes: [web1]} # nodes that keep an encrypted copy of the topology and the secrets, as backup nodes do
 
-slo: # what clients may notice of a failure; `cluster drill` causes failures and measures it
+slo: # service level objectives during a failure; `cluster drill` injects failures and checks these limits
   outage: 15s # longest time without an answer
-  failed_requests: 10 # percent of the requests during a drill
+  failed_requests: 10 # percentage of the requests during a drill that may fail
   lost_writes: 0
   # drills: {days: [sat, sun], start: "03:00", span: 2h} # a window in which drills need no confirmation
 
@@ -339,7 +339,7 @@ hardening:
 access:
   operators:
     # alice:
-    #   role: admin # root through sudo; or operator (view, restart, reload, drain), or read-only (view)
+    #   role: admin # root through sudo; or `operator` (view, restart, reload, drain), or `read-only` (view)
     #   keys: [ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIEexample alice@laptop]
     bob: {role: read-only} # has no keys, so logs in only with a certificate from `cluster access grant bob`
   # revoked: [bob-20260101T000000Z-abcdef] # ids of certificates that are no longer valid
@@ -351,16 +351,16 @@ audit:
 logs:
   nodes: [web1, web2] # the log receivers, one or two; each keeps the logs of all nodes
   keep: 30d
-  keep_security: 180d # logins, sudo, changes of configuration
+  keep_security: 180d # how long records of logins, sudo and configuration changes are kept
   # keep_size: 20g # the limit on a receiver's disk; the oldest logs are deleted first, security logs last
   queue: 1g # the disk space in which a node queues its logs while a receiver is unreachable
   # ship: # where the receivers forward all logs; passwords, keys and tokens are names of secrets in secrets.yml
   #   search: {elasticsearch: "https://search.example.com:9200", user: cluster, password: search_password}
-  #   cloud: {elasticsearch: "https://cloud.example.com", index: logs-%Y.%m, api_key: cloud_key} # in its encoded form
+  #   cloud: {elasticsearch: "https://cloud.example.com", index: logs-%Y.%m, api_key: cloud_key} # the encoded API key
   #   loki: {loki: "https://loki.example.com:3100", tenant: ops, token: loki_token, ca: loki-ca.pem}
 
 # playbooks: # your own playbooks, which run between the stages of the cluster
 #   app:
 #     file: ansible/app.yml # its roles and variables are found next to it, as usual in Ansible
-#     after: web # or before: web; default: after all stages
+#     after: web # or `before: web`; default: after all stages
 #     nodes: [web1] # default: all nodes that the playbook's `hosts` names

@@ -35,7 +35,7 @@ class MariaDB(Engine):
         """See the base class.
 
         A server without binary logs reads their history from binlog.state (do_binlog_recovery in sql/log.cc).
-        The last GTID of a domain is its position. A node of Galera reads its position in the group from
+        The last GTID of a domain is its position. A Galera node reads its position in the group from
         grastate.dat.
         """
         files = (

@@ -47,7 +47,7 @@ def main() -> int:
 
 
 def metrics_text(*values: int) -> str:
-    """Return the metrics in the text format of Prometheus. The values are given in the order of METRICS."""
+    """Return the metrics in the Prometheus text format. The values are given in the order of METRICS."""
     lines = []
     for (name, kind, what), value in zip(METRICS, values, strict=True):
         full = f"cluster_logs_{name}"

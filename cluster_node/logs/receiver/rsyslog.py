@@ -1,4 +1,4 @@
-"""The process of rsyslog, which runs while there is enough free space."""
+"""The rsyslog process, which runs while there is enough free space."""
 
 import signal
 import subprocess

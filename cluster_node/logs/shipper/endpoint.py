@@ -46,7 +46,7 @@ def reason(error: Exception) -> str:
 
 
 def authorization(kind: str, user: str, secret: str) -> dict[str, str]:
-    """Return the header for authentication (RFC 7617, RFC 6750; API keys of Elasticsearch)."""
+    """Return the header for authentication (RFC 7617, RFC 6750; Elasticsearch API keys)."""
     if kind == "basic":
         return {"Authorization": "Basic " + base64.b64encode(f"{user}:{secret}".encode()).decode()}
     return {"Authorization": f"{kind} {secret}"} if kind else {}

@@ -82,7 +82,7 @@ def report(folder: str, running: list[Shipping]) -> None:
 
 
 def metrics(status: Mapping[str, Mapping[str, object]]) -> str:
-    """Return the metrics in the text format of Prometheus. `status` has the status of each endpoint, by name."""
+    """Return the metrics in the Prometheus text format. `status` has the status of each endpoint, by name."""
     lines = []
     for name, key, kind, what in METRICS:
         lines += [f"# HELP cluster_logs_{name} {what}", f"# TYPE cluster_logs_{name} {kind}"]

@@ -48,7 +48,7 @@ argument_specs:
       backup_compression:
         type: str
         choices: ["off", auto, max]
-        description: Compression mode of restic.
+        description: restic's compression mode.
       backup_port:
         type: int
         description: Port on which database nodes provide copies (role backup_source).
@@ -127,7 +127,7 @@ argument_specs:
           full:
             type: str
             required: true
-            description: Schedule of full copies, as a calendar event of systemd.
+            description: Schedule of full copies, as a systemd calendar event.
           incremental:
             type: str
             required: true
@@ -170,7 +170,7 @@ argument_specs:
           fetched:
             type: str
             required: true
-            description: Schedule of copies, as a calendar event of systemd.
+            description: Schedule of copies, as a systemd calendar event.
           program:
             type: str
             description: For snapshots of a service, the program that tests them. Omitted for plain files.

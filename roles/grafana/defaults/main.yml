@@ -14,5 +14,5 @@ grafana_interval_seconds: 15
 grafana_sources: []
 # Names of files in files/dashboards. `overview` is the home page.
 grafana_dashboards: [overview, nodes]
-# Package repository of Grafana, in the format of an entry of base_repositories. Empty if the node can already install Grafana.
+# Grafana package repository, in the format of an entry of base_repositories. Empty if the node can already install Grafana.
 grafana_repository: {}

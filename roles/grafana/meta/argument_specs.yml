@@ -44,7 +44,7 @@ argument_specs:
       grafana_repository:
         type: dict
         description: >-
-          Package repository of Grafana, in the format of an entry of base_repositories. Empty if the node can already install
+          Grafana package repository, in the format of an entry of base_repositories. Empty if the node can already install
           Grafana.
         options:
           name:

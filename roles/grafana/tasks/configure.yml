@@ -1,5 +1,5 @@
 ---
-- name: Write the configuration, the data sources and the dashboards of Grafana
+- name: Write Grafana's configuration, data sources and dashboards
   cluster.core.managed_files:
     files: "{{ __grafana_own_files + __grafana_dashboard_files }}"
   vars:

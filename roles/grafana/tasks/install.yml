@@ -1,5 +1,5 @@
 ---
-- name: Add the package repository of Grafana
+- name: Add the Grafana package repository
   ansible.builtin.include_role:
     name: base
     tasks_from: repositories
@@ -9,11 +9,11 @@
 
 - name: Install Grafana
   block:
-    - name: Install the package of Grafana
+    - name: Install the Grafana package
       cluster.core.packages:
         name: "{{ __grafana_packages }}"
   rescue:
-    - name: Report that the package of Grafana is not available
+    - name: Report that the Grafana package is not available
       ansible.builtin.fail:
         msg: >-
           the package grafana is not available: {{ ansible_failed_result.msg | default('its installation failed') }}.

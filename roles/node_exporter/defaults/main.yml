@@ -18,7 +18,7 @@ node_exporter_certificate_names: []
 node_exporter_virtual_ips: []
 # Backend servers to check, because nginx has no health checks of its own. meta/argument_specs.yml describes the fields.
 node_exporter_backends: []
-# Backends of haproxy that use one server at a time: {name, servers}.
+# haproxy backends that use one server at a time: {name, servers}.
 node_exporter_one_at_a_time: []
 # Databases whose health check (role doorbell) is queried: {name, address, port}.
 node_exporter_databases: []

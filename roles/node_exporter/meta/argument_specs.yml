@@ -85,7 +85,7 @@ argument_specs:
       node_exporter_one_at_a_time:
         type: list
         elements: dict
-        description: Backends of haproxy that use one server at a time.
+        description: haproxy backends that use one server at a time.
         options:
           name:
             type: str

@@ -14,7 +14,7 @@ prometheus_retention_gigabytes: 0
 prometheus_jobs: []
 # Alertmanagers, as address:port.
 prometheus_alertmanagers: []
-# Groups of rules in the format of Prometheus. In annotations, <label> stands for a label, <value> for the value, and
+# Groups of rules in Prometheus's format. In annotations, <label> stands for a label, <value> for the value, and
 # <duration> for a value in seconds that is shown as a duration.
 prometheus_groups: []
 # A status page as a console template, with actions in [[ ... ]]. Empty for none.

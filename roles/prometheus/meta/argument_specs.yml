@@ -67,7 +67,7 @@ argument_specs:
       prometheus_groups:
         type: list
         elements: dict
-        description: Groups of rules in the format of Prometheus.
+        description: Groups of rules in Prometheus's format.
       prometheus_page:
         type: str
         description: A status page as a console template, with actions in [[ ... ]]. Empty for none.

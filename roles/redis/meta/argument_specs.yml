@@ -5,7 +5,7 @@ argument_specs:
     options:
       redis_cache:
         type: str
-        description: Name of the cache. Clients of Sentinel use it as the master name.
+        description: Name of the cache. Sentinel clients use it as the master name.
       redis_engine:
         type: str
         choices: [redis, valkey]

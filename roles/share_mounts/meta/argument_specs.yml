@@ -1,7 +1,7 @@
 ---
 argument_specs:
   main:
-    short_description: Mount shared files of GlusterFS
+    short_description: Mount GlusterFS shares
     options:
       share_mounts_list:
         type: list

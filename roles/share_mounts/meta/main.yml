@@ -1,7 +1,7 @@
 ---
 galaxy_info:
   author: the cluster maintainers
-  description: Mounts shared files of GlusterFS
+  description: Mounts GlusterFS shares
   license: Apache-2.0
   min_ansible_version: '2.19'
   platforms:

@@ -1,4 +1,4 @@
 ---
-- name: Install the client of GlusterFS
+- name: Install the GlusterFS client
   cluster.core.packages:
     name: "{{ __share_mounts_packages }}"

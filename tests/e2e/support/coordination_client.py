@@ -1,4 +1,4 @@
-"""A client of etcd or ZooKeeper that runs on a node: it writes with many threads, or reads what one member has.
+"""An etcd or ZooKeeper client that runs on a node: it writes with many threads, or reads what one member has.
 
     write   print a line for each write: ok, unknown or refused; its number; and the monotonic time
     read    print a line for each key: number, writer, sequence
@@ -27,7 +27,7 @@ AUTHORITY = "/etc/cluster/certificates/ca.pem"
 
 
 class Etcd:
-    """A client of etcd with one login, which all members accept."""
+    """An etcd client with one login, which all members accept."""
 
     errors = (OSError, ValueError, http.client.HTTPException)
 

@@ -12,7 +12,7 @@ EVERYONE = struct.pack(">ii", 1, 31) + struct.pack(">i5si6s", 5, b"world", 6, b"
 
 
 class ZooKeeper:
-    """A client of ZooKeeper. Each connection logs in."""
+    """A ZooKeeper client. Each connection logs in."""
 
     errors = (OSError, struct.error)
 

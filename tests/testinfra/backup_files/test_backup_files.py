@@ -31,7 +31,7 @@ def test_service_has_read_access_only(observed):
 
 
 def test_only_backup_nodes_get_data(observed):
-    """The server refuses clients without a certificate, and nodes that make no backups."""
+    """A client without a certificate cannot connect. A node that is not a backup node gets status 403."""
     assert observed["others"].stdout.split() == ["refused", "403"]
 
 

@@ -23,7 +23,7 @@ def test_service_is_unprivileged(observed):
 
 
 def test_only_backup_nodes_get_data(node, observed):
-    """The server refuses clients without a certificate, and nodes that make no backups."""
+    """A client without a certificate cannot connect. A node that is not a backup node gets status 403."""
     expected = "200" if node.name in node.vars["backup_source_askers"] else "403"
     assert observed["others"].stdout.split() == ["refused", expected]
 

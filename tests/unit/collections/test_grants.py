@@ -31,7 +31,7 @@ def test_additional_privileges_are_revoked() -> None:
     ]
 
 
-def test_all_privileges_of_mysql_are_those_of_an_owner() -> None:
+def test_mysql_grant_all_is_kept_for_an_owner_and_revoked_for_a_reader() -> None:
     whole = [USAGE, f"GRANT ALL PRIVILEGES ON `tenant\\_1`.* TO {ACCOUNT}"]
     assert (
         list(privilege_statements(ACCOUNT, whole, wanted_privileges({**READER, "rights": "owner"}), OWNER)) == []

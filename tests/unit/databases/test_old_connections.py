@@ -1,4 +1,4 @@
-"""Connections that old processes of haproxy keep after a reload."""
+"""Connections that old haproxy processes keep after a reload."""
 
 import os
 import subprocess

@@ -1,4 +1,4 @@
-"""A run of Ansible is stopped by signals, or after its lock is lost."""
+"""An Ansible run is stopped by signals, or after its lock is lost."""
 
 import os
 import signal

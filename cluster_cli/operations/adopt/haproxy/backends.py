@@ -1,4 +1,4 @@
-"""Convert the backends of haproxy to backends of the topology."""
+"""Convert haproxy backends to backends of the topology."""
 
 from collections.abc import Mapping, Sequence
 from typing import Any
@@ -120,7 +120,7 @@ def timeouts(section: Section, mode: str) -> dict[str, Any]:
 
 
 def health_check(section: Section, servers: list[Server], status: int | None) -> tuple[dict[str, Any], list[Line]]:
-    """Return the health check, and lines of haproxy for a check that the topology cannot express.
+    """Return the health check, and haproxy lines for a check that the topology cannot express.
 
     Without `http-check expect`, haproxy accepts all statuses from 200 to 399, but a topology expects exactly one.
     In that case the topology gets `status`, the status of the last health check.

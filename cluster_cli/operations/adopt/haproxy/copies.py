@@ -1,4 +1,4 @@
-"""Sections of haproxy that a topology cannot express. They are copied to `config` as they are."""
+"""haproxy sections that a topology cannot express. They are copied to `config` as they are."""
 
 from collections.abc import Collection, Iterable, Iterator, Mapping
 

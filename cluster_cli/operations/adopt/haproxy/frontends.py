@@ -1,4 +1,4 @@
-"""Convert the frontends of haproxy to frontends of the topology."""
+"""Convert haproxy frontends to frontends of the topology."""
 
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass

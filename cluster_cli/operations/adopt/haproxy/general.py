@@ -1,4 +1,4 @@
-"""Settings of haproxy that are not about a single frontend or backend."""
+"""haproxy settings that are not about a single frontend or backend."""
 
 from collections.abc import Iterable, Sequence
 from typing import Any

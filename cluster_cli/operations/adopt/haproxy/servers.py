@@ -1,4 +1,4 @@
-"""Servers of haproxy's backends, and their health checks."""
+"""The servers in haproxy backends, and their health checks."""
 
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass
@@ -112,7 +112,7 @@ def timing(servers: Iterable[Server], limit: Line | None) -> dict[str, Any]:
 
 
 def duration(text: str) -> str:
-    """Return a time of haproxy as a duration of the topology. Without a unit, it is in milliseconds."""
+    """Return a haproxy time value as a duration of the topology. Without a unit, it is in milliseconds."""
     if text.isdigit():
         return duration_text(int(text) or 1)
     return text if milliseconds(text) else "1ms"  # such as 500us

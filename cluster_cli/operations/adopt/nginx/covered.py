@@ -1,4 +1,4 @@
-"""Find the directives of nginx that are covered, and those that may contain a secret.
+"""Find the nginx directives that are covered, and those that may contain a secret.
 
 A directive is "covered" if it need not be copied: the cluster sets the same or a stricter value anyway, or the
 directive has no effect in the cluster.

@@ -78,5 +78,5 @@ def config(lines: Sequence[Directive]) -> dict[str, From]:
 
 
 def duration(text: str) -> str:
-    """Return a time of nginx as a duration of the topology. Without a unit, it is in seconds."""
+    """Return an nginx time value as a duration of the topology. Without a unit, it is in seconds."""
     return text if milliseconds(text) else f"{text}s" if text.isdigit() else "60s"

@@ -1,4 +1,4 @@
-"""Host names and certificates of the `server` blocks ("sites") that share a port of nginx."""
+"""Host names and certificates of the `server` blocks ("sites") that share a port in nginx."""
 
 import posixpath
 import re

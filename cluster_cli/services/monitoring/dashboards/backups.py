@@ -1,4 +1,4 @@
-"""Dashboard of backups: age, test restores and size."""
+"""Dashboard of backups: age, restore tests and size."""
 
 from cluster_cli.services.monitoring.dashboards.panel import YES_NO, Dashboard, Panel, Row, query
 
@@ -14,7 +14,7 @@ def age(kinds: str) -> str:
 BACKUPS = Dashboard(
     "backups",
     "Backups",
-    "Age, test restores and size of the newest backups.",
+    "Age, restore tests and size of the newest backups.",
     (
         Row(
             "Age",
@@ -40,7 +40,7 @@ BACKUPS = Dashboard(
                     may_be_empty="they are fetched after the first backup",
                 ),
                 Panel(
-                    "Test restores",
+                    "Restore tests",
                     query(age("proof")),
                     "Time since the newest backup was restored and compared with a node.",
                     "table",

@@ -15,7 +15,7 @@ def rate(name: str) -> str:
 HAPROXY = Dashboard(
     "haproxy",
     "haproxy",
-    "Requests, sessions and servers of haproxy.",
+    "Requests, sessions and backend servers in haproxy.",
     (
         Row(
             "Requests",

@@ -1,4 +1,4 @@
-"""Commands of restic that change a repository."""
+"""restic commands that change a repository."""
 
 import os
 

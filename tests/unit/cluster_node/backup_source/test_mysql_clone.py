@@ -1,4 +1,4 @@
-"""Copies of MySQL need room beside the data, and end before the disk is full."""
+"""Copies of MySQL data need room beside the data, and end before the disk is full."""
 
 import io
 import tarfile

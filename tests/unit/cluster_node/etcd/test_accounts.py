@@ -1,4 +1,4 @@
-"""Changes to the accounts of etcd."""
+"""Changes to etcd accounts."""
 
 from typing import Any, cast
 

@@ -11,7 +11,7 @@ LOG: list[str] = []
 
 
 class Member:
-    """A member of etcd. n1 is the first leader."""
+    """An etcd member. n1 is the first leader."""
 
     leader, down = "n1", ""
 

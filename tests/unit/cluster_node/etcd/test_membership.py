@@ -1,4 +1,4 @@
-"""Members of etcd: a node without data replaces another member, or its own lost one."""
+"""etcd members: a node without data replaces another member, or its own lost one."""
 
 from typing import Any
 

@@ -29,7 +29,7 @@ def test_only_a_server_without_writes_is_stopped(tmp_path: Path, state: dict[str
 
 
 def test_an_alias_of_a_unit_is_ignored(tmp_path: Path) -> None:
-    """Debian's package of MariaDB has the alias `mysql`. systemctl then prints `alias` with exit code 0."""
+    """Debian's MariaDB package has the alias `mysql`. systemctl then prints `alias` with exit code 0."""
     done, log = stop_units(tmp_path, {}, 'case "$1" in is-enabled) echo alias;; *) exit 3;; esac')
     assert (done.returncode, done.stdout) == (0, "")
     assert "disable" not in log

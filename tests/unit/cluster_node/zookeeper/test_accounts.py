@@ -1,4 +1,4 @@
-"""Accounts of ZooKeeper: each owns the keys that the topology names."""
+"""ZooKeeper accounts: each owns the keys that the topology names."""
 
 import json
 from collections.abc import Sequence

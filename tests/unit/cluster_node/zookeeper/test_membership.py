@@ -1,4 +1,4 @@
-"""Members of ZooKeeper: a node without data replaces another member, or its own lost one."""
+"""ZooKeeper members: a node without data replaces another member, or its own lost one."""
 
 from pathlib import Path
 

@@ -287,7 +287,7 @@ UUID = "0b5ca31a-ea9f-11f1-b574-ba34a887460d"
 
 
 def mysql_replica(applied: str, received: str = "", **more: Any) -> dict[str, Any]:
-    """Return a replica of MySQL without a primary."""
+    """Return a MySQL replica without a primary."""
     here = f"{UUID}:{applied}"
     return orphan() | {"position": here, "history": here, "received": f"{UUID}:{received or applied}"} | more
 

@@ -1,4 +1,4 @@
-"""No line of haproxy disappears: each is in the topology, is covered, or is in the list for the user."""
+"""No haproxy line disappears: each is in the topology, is covered, or is in the list for the user."""
 
 import pytest
 

@@ -1,4 +1,4 @@
-"""No directive of nginx disappears: each is in the topology, is covered, or is in the list for the user."""
+"""No nginx directive disappears: each is in the topology, is covered, or is in the list for the user."""
 
 import pytest
 

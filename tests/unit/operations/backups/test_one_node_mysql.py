@@ -1,4 +1,4 @@
-"""A node of MySQL is restored and joins again, and the process is killed before and after every event.
+"""A MySQL node is restored and joins again, and the process is killed before and after every event.
 
 The node and its group are a model. tests/e2e/test_backup_mysql.py uses real ones.
 """

@@ -201,7 +201,7 @@ class Lost:
             monkeypatch.setenv(f"XDG_{kind}_HOME", str(tmp_path / f"new-{kind}"))
 
     def restic(self, source: Any, key: str, *words: str) -> "subprocess.CompletedProcess[bytes]":
-        """Return the answer of restic about a repository of bak2."""
+        """Return restic's output about a repository of bak2."""
         self.sources.append(source)
         if key != self.keys["bak2"]:
             return ended(1, "Fatal: wrong password or no key found\n")

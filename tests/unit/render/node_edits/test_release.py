@@ -1,4 +1,4 @@
-"""After an upgrade, the release is set once for the whole lab."""
+"""After a release upgrade, the new Debian release is written to `lab.release` instead of to each node."""
 
 import pytest
 

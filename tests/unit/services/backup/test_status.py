@@ -60,8 +60,8 @@ def test_old_and_failed_backups_are_reported(topology: Topology) -> None:
     found = described(topology, {"bak1": FRESH, "bak2": old}, NOW)
     assert list(problems(topology, found, REACHED)) == [
         ("bak2: the binary logs of main were last fetched 33 min ago", "cluster backup run main"),
-        ("bak2: the last test restore of main failed: rows differ", "cluster backup verify main"),
-        ("bak2: the last test restore of main is 3 d old", "cluster backup verify main"),
+        ("bak2: the last restore test of main failed: rows differ", "cluster backup verify main"),
+        ("bak2: the last restore test of main is 3 d old", "cluster backup verify main"),
     ]
     assert list(problems(topology, found, {"bak1": True, "bak2": False})) == []
 
@@ -71,7 +71,7 @@ def test_missing_backups_are_reported_after_a_while(topology: Topology) -> None:
     found = described(topology, {"bak1": young, "bak2": records()}, NOW)
     texts = [each.text for each in problems(topology, found, REACHED)]
     assert [each for each in texts if each.startswith("bak1")] == []
-    assert "bak2: no test restore of main was made yet" in texts
+    assert "bak2: no restore test of main was made yet" in texts
 
 
 def test_old_and_failed_backups_of_files_are_reported() -> None:

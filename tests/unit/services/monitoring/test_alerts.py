@@ -96,7 +96,7 @@ def test_warnings_use_the_configured_forecast() -> None:
     found = alert_cases.rules(parse(SMALL + "monitoring: {nodes: [a], thresholds: {ahead: 48h}}\n"))
     rule = next(rule for rule in found if rule["alert"] == "DiskFillsSoon")
     assert "[43200s], 172800) < 0" in rule["expr"]
-    assert rule["annotations"]["summary"] == "<mountpoint> of <instance> will be full in 48 h at the current rate"
+    assert rule["annotations"]["summary"] == "<mountpoint> on <instance> will be full in 48 h at the current rate"
 
 
 def test_ansible_finds_nothing_to_template() -> None:

@@ -1,4 +1,4 @@
-"""Statements for a server of MySQL that starts on restored data, or on its previous data."""
+"""Statements for a MySQL server that starts on restored data, or on its previous data."""
 
 import io
 import json

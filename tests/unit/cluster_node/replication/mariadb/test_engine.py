@@ -1,4 +1,4 @@
-"""Statements for replicas of MariaDB."""
+"""Statements for MariaDB replicas."""
 
 import pytest
 

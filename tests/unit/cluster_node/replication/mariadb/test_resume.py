@@ -1,4 +1,4 @@
-"""A restart of a replica of MariaDB loses no received changes, and keeps its delay."""
+"""A restart of a MariaDB replica loses no received changes, and keeps its delay."""
 
 from collections.abc import Callable
 from pathlib import Path

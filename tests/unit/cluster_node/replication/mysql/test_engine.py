@@ -1,4 +1,4 @@
-"""Statements for replicas of MySQL, which deletes its relay log while both threads are stopped."""
+"""Statements for MySQL replicas, which deletes its relay log while both threads are stopped."""
 
 from cluster_node.replication.engines import ENGINES
 from tests.unit.cluster_node.replication.fake_server import Server

@@ -48,7 +48,7 @@ def privilege_statements(account_name, grants, wanted, all_privileges=(ALL,)):
 
     `grants` is the output of SHOW GRANTS; it is empty for a new account. Missing privileges are granted before
     extra ones are revoked, so clients keep those that they need. In two cases, an account has no privileges for a
-    moment: if it has a role, or if it has ALL PRIVILEGES on a schema of MariaDB. `cluster` grants neither.
+    moment: if it has a role, or if it has ALL PRIVILEGES on a MariaDB schema. `cluster` grants neither.
     """
     current = parse_grants(grants, all_privileges)
     if current is None:

@@ -5,7 +5,7 @@ import time
 FOLDER = "/usr/share/zoneinfo"
 PROGRAMS = {"mariadb": "mariadb-tzinfo-to-sql", "mysql": "mysql_tzinfo_to_sql"}  # by client program
 UNUSED = ("'posix/", "'right/")  # copies of the other zones, and variants of them with leap seconds
-# Galera replicates only InnoDB, so each node of MariaDB fills its own tables. MySQL replicates them.
+# Galera replicates only InnoDB, so each MariaDB node fills its own tables. MySQL replicates them.
 ONLY_THIS_NODE = "SET SESSION sql_log_bin = OFF, wsrep_on = OFF;\n"
 # Whether the server is read-only, or would wait forever for a replica to acknowledge the statements.
 CANNOT_WRITE = """SELECT @@GLOBAL.super_read_only OR EXISTS (

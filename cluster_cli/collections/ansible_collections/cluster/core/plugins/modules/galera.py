@@ -165,7 +165,7 @@ class Node:
                 self.module.fail_json(msg=f"cannot create the data directory: {(err or out).strip()[-600:]}")
 
     def stop(self):
-        """Stop a server that runs without a group. Writing its data can exceed the timeout of systemd."""
+        """Stop a server that runs without a group. Writing its data can exceed systemd's timeout."""
         rc, _, _ = self.module.run_command([*CLIENT, "-e", "SHUTDOWN"])
         while rc == 0 and self.active() in ("active", "deactivating"):
             time.sleep(PERIOD)

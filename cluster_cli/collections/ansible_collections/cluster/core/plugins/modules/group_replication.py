@@ -157,7 +157,7 @@ class Node:
         self.changed = True
 
     def shut_down(self):
-        """Shut the server down. Writing its data can take longer than the timeout of systemd."""
+        """Shut the server down. Writing its data can take longer than systemd's timeout."""
         self.server.query("SHUTDOWN")
         while self.systemctl("is-active", UNIT) in ("active", "deactivating"):
             time.sleep(PERIOD)

@@ -240,7 +240,7 @@ class Service:
         return "" if rc == 0 else err.strip() or out.strip() or f"exit code {rc}"
 
     def apply(self, action):
-        """Carry out the action. Return the error of systemd; empty if there is none."""
+        """Carry out the action. Return systemd's error; empty if there is none."""
         if action == "start":
             ledger.add("services", [self.name])
         elif self.is_first_change_of_existing():

@@ -19,7 +19,7 @@ from cluster_cli.services.database.replication_node import (
 from cluster_node.mysql import positions
 
 MOVE_DATA = (
-    "systemctl stop mariadb && mv /var/lib/mysql /var/lib/mysql.old (the unit of MySQL is mysql); "
+    "systemctl stop mariadb && mv /var/lib/mysql /var/lib/mysql.old (the MySQL unit is mysql); "
     "then run `cluster up` again"
 )
 STAY, ATTACH, COPY, REFUSE = "stay", "attach", "copy", "refuse"
