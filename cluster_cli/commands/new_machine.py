@@ -27,7 +27,7 @@ def prepare_machine(
         build_images(workspace, [node], changed.topology.nodes[node].release)
         return settings
     new = replace(workspace, topology=changed.topology)
-    if not changed.difference and node not in progress.unfinished(workspace):
+    if not changed.difference and node not in progress.to_repeat(workspace):
         refuse_same_machine(new, node)
     with noted(new, "trust", {"node": node}):
         key = accept_key(new, node, yes=options.yes)

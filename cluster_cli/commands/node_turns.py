@@ -8,7 +8,7 @@ import click
 
 from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.commands.node_changes import Options
-from cluster_cli.commands.node_traffic import direct_traffic, open_drained
+from cluster_cli.commands.node_traffic import direct_traffic, open_drained, without_traffic
 from cluster_cli.commands.timeline import Timeline
 from cluster_cli.contract.members import answers
 from cluster_cli.operations.status.gather import gather
@@ -45,10 +45,11 @@ class Turn:
 
 def take_turns(turns: Sequence[Turn], options: Options, timeline: Timeline) -> None:
     """Change the nodes in order. At the first failure, print which nodes are done, and raise ClusterError."""
-    changed = ""  # the previous node; it is undrained in the run that drains the next node, which saves a run
+    # The previous node is undrained in the run that drains the next node, which saves a run.
+    changed = next(iter(progress.tested(Workspace.open(options.cluster))), "")
     for number, turn in enumerate(turns):
         try:
-            take_turn(turn, changed, options, timeline)
+            take_turn(turn, "" if changed == turn.node else changed, options, timeline)
         except (ClusterError, KeyboardInterrupt) as error:
             if isinstance(error, KeyboardInterrupt):
                 timeline.tell(turn.node, "interrupted; to continue, repeat the command")
@@ -101,6 +102,7 @@ def take_turn(turn: Turn, changed: str, options: Options, timeline: Timeline) ->
     except ClusterError as error:
         timeline.tell(node, f"failed: {error.what}")
         raise after_failure(turn, drained, options, timeline, error) from error
+    progress.passed(workspace, node)
     timeline.tell(node, "works")
 
 
@@ -155,7 +157,7 @@ def return_traffic(node: str, options: Options, timeline: Timeline) -> None:
     if not node:
         return
     workspace = open_drained(options, serving=(node,))
-    if is_drained(open_drained(options), workspace, node):
+    if without_traffic(Workspace.open(options.cluster), [node]):
         direct_traffic(workspace, options)
         timeline.tell(node, "serves clients again")
     progress.end(workspace, node)

@@ -52,7 +52,7 @@ class PackageUpgrade:
             node: packages.selected(system.updates, self.names, everything=self.everything)
             for node, system in systems.items()
         }
-        continued = progress.unfinished(self.workspace)
+        continued = progress.to_repeat(self.workspace)
         free = {node: [update for update in updates if not update.held] for node, updates in wanted.items()}
         changing = [node for node, updates in free.items() if updates or node in continued]
         kept = (

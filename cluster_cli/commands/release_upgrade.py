@@ -55,7 +55,7 @@ class ReleaseUpgrade:
         releases = self.releases()
         self.old = {node: release for node, release in releases.items() if node in names}
         refuse_older(self.old, self.release, lab=topology.is_lab)
-        continued = (*self.incomplete, *progress.unfinished(self.workspace))
+        continued = (*self.incomplete, *progress.to_repeat(self.workspace))
         document = gather(topology, self.workspace.inventory)
         kept = {node: only_copy(topology, document, node) for node in self.old} if topology.is_lab else {}
         kept = {node: f"because {data} would be lost" for node, data in kept.items() if data}
@@ -91,7 +91,7 @@ class ReleaseUpgrade:
         changing = self.nodes or tuple(systems)
         refuse_open_updates(
             {node: systems[node] for node in changing if systems[node].release != self.release},
-            (*self.incomplete, *progress.unfinished(self.workspace)),
+            (*self.incomplete, *progress.to_repeat(self.workspace)),
         )
         return {node: system.release for node, system in systems.items()}
 

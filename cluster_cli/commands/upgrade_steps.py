@@ -15,6 +15,7 @@ from cluster_cli.commands.node_turns import take_turns
 from cluster_cli.commands.package_upgrade import PackageUpgrade
 from cluster_cli.commands.release_upgrade import ReleaseUpgrade
 from cluster_cli.commands.timeline import Timeline, show_unapplied
+from cluster_cli.operations.upgrade import progress
 from cluster_cli.operations.upgrade.plan import UpgradePlan, lines
 from cluster_cli.render.workspace import Workspace, command_line, short_path
 
@@ -71,6 +72,9 @@ def upgrade(request: Request) -> int:
             work.finish()
         finally:  # a repeated command leaves out the nodes that are done
             show_reboots(workspace, work.reboots)
+    elif not options.dry and progress.tested(workspace):  # an upgrade was interrupted after its last node
+        take_turns([], options, timeline)
+        work.finish()
     if options.as_json:
         document = {"verb": "upgrade", **asdict(plan), "timeline": timeline.rows, "code": Exit.OK}
         document["reboots"] = list(dict.fromkeys(work.reboots))

@@ -198,3 +198,23 @@ def test_nothing_follows_an_interrupted_run(cluster: Cluster, monkeypatch: pytes
     monkeypatch.setattr(node_traffic, "apply", lambda *_: (None, outcome))
     with pytest.raises(KeyboardInterrupt):
         apply_all(Workspace.open(cluster.options.cluster), cluster.options)
+
+
+def test_a_tested_node_is_not_changed_again(cluster: Cluster, monkeypatch: pytest.MonkeyPatch) -> None:
+    """The interruption comes while web1 gets its requests back, and web2 gives them up."""
+
+    def direct(workspace: Workspace, options: Options) -> None:
+        if workspace.topology.nodes["web2"].drained:
+            raise KeyboardInterrupt
+        cluster.direct(workspace, options)
+
+    monkeypatch.setattr(node_turns, "direct_traffic", direct)
+    with pytest.raises(KeyboardInterrupt):
+        take_turns([cluster.turn("web1"), cluster.turn("web2")], cluster.options, Timeline())
+    workspace = Workspace.open(cluster.options.cluster)
+    assert progress.to_repeat(workspace) == ("web2",)
+    monkeypatch.setattr(node_turns, "direct_traffic", cluster.direct)
+    cluster.clear()
+    take_turns([cluster.turn("web2")], cluster.options, Timeline())
+    assert cluster == ["drained: web2", "change web2", "check web2", "drained: "]
+    assert not progress.unfinished(workspace)

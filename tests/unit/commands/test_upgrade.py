@@ -9,12 +9,12 @@ import pytest
 from click.testing import CliRunner, Result
 
 from cluster_cli.base.errors import ClusterError
-from cluster_cli.commands import package_upgrade, release_upgrade, upgrade_steps
+from cluster_cli.commands import node_turns, package_upgrade, release_upgrade, upgrade_steps
 from cluster_cli.commands.main import Session, cluster
 from cluster_cli.commands.node_changes import Options
 from cluster_cli.commands.node_turns import Turn
 from cluster_cli.contract.host import Host
-from cluster_cli.operations.upgrade import packages
+from cluster_cli.operations.upgrade import packages, progress
 from cluster_cli.operations.upgrade.packages import System, Update
 from cluster_cli.render.workspace import Workspace
 from tests.paths import ROOT
@@ -168,3 +168,14 @@ def test_reboots_are_named_even_if_another_node_fails(tmp_path: Path, monkeypatc
 
 def test_an_upgrade_needs_a_confirmation(tmp_path: Path) -> None:
     assert "nothing was done" in str(upgrade(tmp_path).exception)
+
+
+def test_the_last_node_gets_its_requests_back(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    """The upgrade was interrupted after its test."""
+    (tmp_path / "topology.yml").write_text(TEXT)
+    workspace, directed = Workspace.open(tmp_path), []
+    progress.record(workspace, ["lb1"], ["lb1"])
+    monkeypatch.setattr(node_turns, "direct_traffic", lambda new, _: directed.append(new.topology))
+    done = upgrade(tmp_path, "--release", "trixie", text=TEXT)
+    assert "lb1  serves clients again" in done.stderr
+    assert (directed, progress.unfinished(workspace)) == ([workspace.topology], ())
