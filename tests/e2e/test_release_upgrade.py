@@ -1,74 +1,129 @@
-"""`cluster upgrade --release` takes three tiers from Debian 12 to 13 while clients read and write."""
+"""`cluster upgrade --release` takes three tiers from Debian 12 to 13 while clients read and write.
 
-import time
+A lab with Galera gets new nodes. Machines with a primary and replicas are upgraded in place. Each upgrade is
+interrupted ten times. Afterwards, nodes of each kind are added to the lab, drained, replaced and removed.
+"""
+
+import signal
 from collections.abc import Iterator
 from contextlib import closing
 from dataclasses import replace
+from pathlib import Path
 
 import pytest
+import yaml
 
-from cluster_node.drill.ledger import Ledger
-from cluster_node.drill.verdict import longest_gap, verdict
+from cluster_cli.lab.lab import Lab
 
 from .conftest import Stack, running
-from .support.client import Load
-from .support.command import CHECKOUT, start
-from .support.data_tier import GALERA, REPLICATION, Database, Mode, only_in_drills
+from .support import machines
+from .support.command import CHECKOUT, cluster
+from .support.data_tier import GALERA, REPLICATION, Database, only_in_drills
+from .support.interruptions import Interruptions, moments
+from .support.observed import assert_converged, clients_of
 
 pytestmark = only_in_drills
 TEXT = (CHECKOUT / "inventories/three-tier/topology.yml").read_text(encoding="utf-8")
-MODES = (GALERA, replace(REPLICATION, database=GALERA.database, nodes=GALERA.nodes, port=GALERA.port))
-SUBNETS = {"galera": "10.89.192.", "replication": "10.89.193."}
-LONGEST_GAP = 4.0  # seconds without an acknowledged write
+INTERRUPTIONS = 10
+CODES = {None: (0,), signal.SIGINT: (130, -signal.SIGINT), signal.SIGKILL: (-signal.SIGKILL,)}
+MACHINES = ("db1", "db2", "db3")  # apt takes minutes for each, so the first two have all three tiers
+SERVICES = """
+time: {servers: [db1, db2]}
+load_balancers:
+  edge:
+    nodes: [db1, db2]
+    virtual_ips: [{address: 10.89.193.100, prefer: db1}]
+    frontends: {shop: {bind: 80, backend: shop}}
+    backends: {shop: {nodes: [db1, db2], port: 8080}}
+web:
+  shop: {nodes: [db1, db2], port: 8080}
+databases:
+  main:
+    mode: replication
+    nodes: [db1, db2, db3]
+    through: edge
+    schemas: [shop]
+    accounts: {shop: {schemas: [shop], rights: owner}}
+    settings: {innodb_buffer_pool_size: 128M, max_connections: 100}
+"""
+CHANGES = (
+    "add web3 --like web2 --no-apply",  # the third command applies all four nodes
+    "add lb3 --like lb2 --no-apply",
+    "add db4 db5 --like db3",
+    "drain web1 lb1 db5",
+    "undrain web1 lb1 db5",
+    "replace web2",
+    "replace lb1",
+    "replace {writer}",
+    "remove web1 lb1 {readers}",
+)
 
 
-def topology(mode: Mode) -> str:
+def topology() -> str:
     """Return the three-tier example with Debian 12."""
     text = TEXT.replace("{release: trixie} # Debian 13", "{release: bookworm}")
-    text = text.replace("name: three-tier", f"name: e2e-upgrade-{mode.name}").replace(
-        "10.89.44.", SUBNETS[mode.name]
-    )
-    return text.replace("    through: edge\n", f"    through: edge\n    mode: {mode.name}\n")
+    text = text.replace("name: three-tier", "name: e2e-upgrade-galera").replace("10.89.44.", "10.89.192.")
+    return text.replace("    through: edge\n", "    through: edge\n    mode: galera\n")
 
 
-@pytest.fixture(scope="module", params=MODES, ids=lambda mode: mode.name)
-def database(request: pytest.FixtureRequest, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Database]:
+@pytest.fixture(scope="module")
+def galera(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Database]:
     """Return the database of a lab with Debian 12."""
-    folder = tmp_path_factory.mktemp(f"upgrade-{request.param.name}")
-    with running(folder, topology(request.param), "--no-verify") as stack:
+    with running(tmp_path_factory.mktemp("upgrade-galera"), topology(), "--no-verify") as stack:
         (address,) = stack.status()["virtual_ips"]
-        yield Database(stack, address, tmp_path_factory.mktemp("records"), request.param)
+        yield Database(stack, address, tmp_path_factory.mktemp("records"), GALERA)
 
 
-def test_clients_work_during_the_upgrade(database: Database) -> None:
-    database.settle()
-    with Load(database.address, clients=8, pause=0.05) as load, database.ledger() as (ledger, table):
-        upgrade(database.stack, load, ledger)
-        ledger.wait_for(500, 30)
-    database.settle()
-    found = verdict(ledger.records(), database.rows(table), ledger.ended)
-    pages = f"{sum(load.good.values())} pages, {len(load.bad)} failed"
-    writes = f"{found.acknowledged} writes acknowledged, longest gap {found.gap:.2f} s, {found.summary}"
-    print(f"{database.mode.name}: {pages}; {writes}")
-    assert not load.bad, load.bad[:5]
-    assert found.good, found.summary
-    assert found.gap < LONGEST_GAP
-    versions = {node: database.asked(node, "SELECT VERSION()").split("-")[0] for node in database.nodes}
-    assert all(version.startswith("11.8") for version in versions.values()), versions
+@pytest.fixture
+def replication(tmp_path: Path) -> Iterator[Database]:
+    """Return the database of machines with Debian 12."""
+    releases = dict.fromkeys(MACHINES, "bookworm")
+    with machines.running("e2e-in-place", "10.89.193.0/24", releases, tmp_path / "key") as found:
+        (folder := tmp_path / "cluster").mkdir()
+        (folder / "topology.yml").write_text(yaml.safe_dump(found.topology()) + SERVICES)
+        stack = Stack(folder, cluster("up", folder, "--no-verify", timeout=1800))
+        assert stack.first.code == 0, stack.first
+        yield on_machines(stack, found, tmp_path)
+
+
+def on_machines(stack: Stack, found: machines.Machines, records: Path) -> Database:
+    """Return the database of machines. Tests reach their containers like those of a lab."""
+    stack.lab = Lab(found.name, found.engine, {}, "")
+    mode = replace(REPLICATION, database=GALERA.database, nodes=GALERA.nodes, port=GALERA.port)
+    return Database(stack, str(found.subnet[100]), records, mode)
+
+
+def upgrade(database: Database, span: float) -> None:
+    """Repeat an upgrade until it is no longer interrupted. span: about the seconds for one node."""
+    nodes = tuple(database.stack.workspace.topology.nodes)
+    interruptions = Interruptions(moments(database.mode.name, INTERRUPTIONS, len(nodes), span), len(nodes))
+    with clients_of(database) as clients:
+        for _ in range(INTERRUPTIONS + 1):
+            interruptions.begin()
+            code = clients.run("upgrade", "--release", "trixie", interrupter=interruptions)
+            assert code in CODES[interruptions.sent]
+    assert (code, interruptions.left) == (0, [])
+    assert all("trixie" in database.stack.on(node, "cat /etc/os-release") for node in nodes)
+    assert all(database.asked(node, "SELECT VERSION()").startswith("11.8") for node in database.nodes)
     with closing(database.connect()) as connection, connection.cursor() as cursor:
         cursor.execute("CREATE TABLE after_upgrade (id INT PRIMARY KEY)")
+    assert_converged(database)
 
 
-def upgrade(stack: Stack, load: Load, ledger: Ledger, *options: str) -> None:
-    """Upgrade the lab, and print what the clients saw before each step."""
-    words = ("upgrade", "--release", "trixie", "-C", stack.folder, "--yes", *options)
-    process, since = start(*words), time.monotonic()
-    assert process.stderr
-    for line in process.stderr:
-        now = time.monotonic()
-        step = [each for each in ledger.records() if since <= each.moment <= now]
-        gap = longest_gap(step, now)
-        seen = f"{sum(load.good.values())} pages, {len(load.bad)} failed; {len(step)} writes, gap {gap:.2f} s"
-        print(f"{line.rstrip():<90} | {seen}", flush=True)
-        since = now
-    assert process.wait(60) == 0
+def test_machines_are_upgraded_in_place(replication: Database) -> None:
+    updated = cluster("upgrade", "--all", "-C", replication.stack.folder, "--yes", timeout=1800)
+    assert updated.code == 0, updated
+    upgrade(replication, span=120)
+
+
+def test_a_lab_gets_new_nodes(galera: Database) -> None:
+    upgrade(galera, span=45)
+
+
+def test_nodes_of_each_kind_come_and_go(galera: Database) -> None:
+    with clients_of(galera) as clients:
+        for change in CHANGES:
+            writer = galera.writer()
+            words = change.format(writer=writer, readers=" ".join(galera.others(writer)[:2])).split()
+            assert clients.run("node", *words) == 0
+    assert_converged(galera)

@@ -12,7 +12,6 @@ from pathlib import Path
 import pymysql
 import pytest
 
-from cluster_cli.lab.workspace_lab import lab_of
 from cluster_node.drill.ledger import Ledger, Row, Verdict, connect, prepare, trusting, verdict
 from cluster_node.drill.packets import TABLE as PACKETS
 
@@ -129,7 +128,7 @@ class Database:
     def __post_init__(self) -> None:
         """Read the addresses, the password and the certificate authority."""
         workspace = self.stack.workspace  # loading it takes a second of processor time
-        self.peek = Peek(lab_of(workspace))
+        self.peek = Peek(self.stack.lab)
         self.addresses = {node: workspace.inventory.host(node).address for node in self.nodes}
         self.learn()
 
@@ -237,17 +236,17 @@ class Database:
         return found
 
     @contextmanager
-    def ledger(self) -> Iterator[tuple[Ledger, str]]:
-        """Run a ledger with its own table."""
+    def ledger(self, pause: float = 0.05) -> Iterator[tuple[Ledger, str]]:
+        """Run a ledger with its own table. pause: seconds between the rows of a writer."""
         table = f"ledger_{next(TABLES)}"
         with closing(self.connect()) as connection:
             prepare(connection, table)
         found = Ledger(
             self.address, self.port, "shop", self.password, "shop", self.ca, self.folder / table, WRITERS, SEED,
-            table=table, pause=0.05,
+            table=table, pause=pause,
         )  # fmt: skip
         with found:
-            found.wait_for(500, 30)
+            found.wait_for(min(500, int(100 / pause)), 30)
             yield found, table
 
     def under(self, what: str, fault: Callable[[Ledger], object], *, lagging: bool = False) -> Verdict:

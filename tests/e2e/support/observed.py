@@ -1,0 +1,97 @@
+"""Commands that change a cluster under load, with a timeline of what the clients saw."""
+
+import os
+import queue
+import signal
+import threading
+import time
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
+from dataclasses import dataclass, field, replace
+
+from cluster_node.drill.ledger import Ledger
+from cluster_node.drill.verdict import longest_gap, verdict
+
+from .client import Load
+from .command import cluster, start
+from .data_tier import Database
+
+LONGEST_GAP = 4.0  # seconds without an acknowledged write
+SILENCE = 1800  # seconds without a line, after which a command has failed
+
+# Gets the new line of a command, or an empty one several times a second. Returns the signal to send, if any.
+Interrupter = Callable[[str], signal.Signals | None]
+
+
+@dataclass
+class Clients:
+    """16 clients that write to the database of a cluster, and 8 that request its pages."""
+
+    database: Database
+    load: Load
+    ledger: Ledger
+    began: float = field(default_factory=time.monotonic)
+    since: float = field(default_factory=time.monotonic)
+
+    def tell(self, text: str) -> None:
+        """Print a line of the timeline, with what the clients saw since the one before."""
+        now = time.monotonic()
+        step = [each for each in self.ledger.records() if self.since - 1 <= each.moment <= now]
+        pages = f"{sum(self.load.good.values())} pages, {len(self.load.bad)} failed"
+        writes = f"{self.ledger.acknowledged} writes, gap {longest_gap(step, now):.2f} s"
+        print(f"{now - self.began:5.0f} s  {text:<80} | {pages}; {writes}", flush=True)
+        self.since = now
+
+    def run(self, *words: str, interrupter: Interrupter = lambda _line: None) -> int:
+        """Run `cluster WORDS --yes` for this cluster, print its progress, and return its exit code."""
+        self.tell(f"$ cluster {' '.join(words)}")
+        process = start(*words, "-C", self.database.stack.folder, "--yes", "-o", "json")
+        lines: queue.Queue[str | None] = queue.Queue()
+        threading.Thread(target=lambda: [*map(lines.put, process.stderr or ()), lines.put(None)]).start()
+        threading.Thread(target=lambda: process.stdout and process.stdout.read()).start()
+        while (line := next_line(lines)) is not None:
+            assert time.monotonic() - self.since < SILENCE, f"process {process.pid} prints nothing"
+            if line.strip():
+                self.tell(line.rstrip())
+            if number := interrupter(line):
+                os.killpg(process.pid, number)
+                self.tell(f"*** {number.name}")
+        return process.wait(60)
+
+
+def next_line(lines: "queue.Queue[str | None]") -> str | None:
+    """Return the next line; an empty one if there is none for a moment, and None at the end."""
+    try:
+        return lines.get(timeout=0.2)
+    except queue.Empty:
+        return ""
+
+
+@contextmanager
+def clients_of(database: Database) -> Iterator[Clients]:
+    """Run the clients. At the end, check that no request failed, no write is lost, and no gap was too long."""
+    database.settle()
+    with Load(database.address, clients=8, pause=0.2) as load, database.ledger(pause=0.5) as (ledger, table):
+        yield Clients(database, load, ledger)
+        ledger.wait_for(100, 30)
+    database = with_current_nodes(database)
+    database.settle()
+    found = verdict(ledger.records(), database.rows(table), ledger.ended)
+    pages = f"{sum(load.good.values())} pages, {len(load.bad)} failed"
+    writes = f"{found.acknowledged} writes acknowledged, longest gap {found.gap:.2f} s, {found.summary}"
+    print(f"{database.mode.name}: {pages}; {writes}; load average {os.getloadavg()[2]:.0f}")
+    assert found.good, found.summary
+    assert not load.bad, load.bad[:5]
+    assert found.gap < LONGEST_GAP
+
+
+def with_current_nodes(database: Database) -> Database:
+    """Return the database with the nodes that its topology has now."""
+    nodes = database.stack.workspace.topology.databases[database.mode.database].nodes
+    return replace(database, mode=replace(database.mode, nodes=tuple(nodes)))
+
+
+def assert_converged(database: Database) -> None:
+    """Check that `cluster up` changes nothing."""
+    again = cluster("up", database.stack.folder, "--no-verify", "-o", "json")
+    assert (again.code, again.json["changed"]) == (0, 0), again
