@@ -17,7 +17,7 @@ def command(context: click.Context, cluster: Path | None, engine: str | None, ou
     """Check this machine: Python, Ansible, SSH, the container engine, kernel limits and disk space.
 
     Without CLUSTER, the command also checks that this machine can run a lab (a cluster of containers). If your
-    cluster runs on existing machines, name it: the checks for a lab are then skipped.
+    cluster runs on existing machines, pass it as CLUSTER to skip the checks for a lab.
     The exit code is 1 if a check failed; the output says how to fix each failure.
     """
     from cluster_cli.base.errors import Exit

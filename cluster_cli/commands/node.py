@@ -46,7 +46,7 @@ def command() -> None:
     interrupted command continues when you repeat it.
 
     \b
-    cluster node drain web1                send web1 no new requests, for maintenance
+    cluster node drain web1                stop sending new requests to web1
     cluster node undrain web1              let it serve clients again
     cluster node add web4 --like web3      add a node with the services of web3
     cluster node remove web3               remove web3 from the cluster; in a lab, delete it

@@ -17,7 +17,7 @@ from cluster_cli.commands.completion import files, node_names
 Function = TypeVar("Function", bound=Callable[..., Any])
 LAB = Path("inventories/lab")
 VARIABLE = "CLUSTER_TOPOLOGY"
-DEFAULT = f"Default: the first that exists of ${VARIABLE}, ./topology.yml and ./inventories/lab/topology.yml."
+DEFAULT = f"Default: ${VARIABLE}, otherwise ./topology.yml, otherwise ./inventories/lab/topology.yml."
 # Keys of a context's meta: the cluster that was given with -C, and the one that was given before a subcommand.
 FROM_OPTION, FROM_GROUP = f"{__name__}.option", f"{__name__}.noun"
 

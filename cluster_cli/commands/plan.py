@@ -29,8 +29,8 @@ if TYPE_CHECKING:
     multiple=True,
     metavar="STAGE",
     type=StageChoice(stage_names),
-    help="Plan only this stage. A stage is one step of `up`, such as `database` or `web`, or an entry under "
-    "`playbooks` in the topology. Can be repeated.",
+    help="Plan only this stage. Stages are the steps of `up`, such as `database`. Each entry under "
+    "`playbooks` in the topology is a stage, too. Can be repeated.",
 )
 @click.option("--diff", is_flag=True, help="Show the diff of every change.")
 @full_option

@@ -17,11 +17,11 @@ from cluster_cli.commands.database_options import database_argument, operation_o
 )
 @operation_options
 def command(database: str | None, without: tuple[str, ...], **rest: Any) -> None:
-    """Restart DATABASE after all of its nodes stopped, from the node with the latest data.
+    """Restart DATABASE after all of its nodes stopped. The node with the latest data starts first.
 
     The command asks every node for its replication position, and shows the positions. If
     all nodes answer, no data can be lost, so you are not asked to confirm. In that case,
-    `cluster up` would restart the database, too.
+    you can also use `cluster up` instead of this command.
 
     A node that does not answer may have writes that the other nodes lack, so the command
     stops. If that node is permanently lost, name it with --without. You must then confirm

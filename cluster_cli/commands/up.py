@@ -29,8 +29,9 @@ if TYPE_CHECKING:
     multiple=True,
     metavar="STAGE",
     type=StageChoice(lambda: ["lab", *stage_names()]),
-    help="Run only this stage. A stage is one step of `up`, such as `database` or `web`, or an entry under "
-    "`playbooks` in the topology. `--only lab` just creates the containers of a lab. Can be repeated.",
+    help="Run only this stage. Stages are the steps of `up`, such as `database`. Each entry under "
+    "`playbooks` in the topology is a stage, too. `--only lab` just creates the containers of a lab. "
+    "Can be repeated.",
 )
 @click.option(
     "--restore-from",
@@ -49,8 +50,8 @@ if TYPE_CHECKING:
 @click.option(
     "--replace-services",
     is_flag=True,
-    help="Replace services that are already in use on the machines, without asking. Without a terminal, such "
-    "services are only replaced with this option or --yes.",
+    help="Replace services that are already in use on the machines, without asking. Without a terminal, the "
+    "run stops at such services unless you give this option or --yes.",
 )
 @click.option(
     "--verify/--no-verify", "verifying", default=True, help="Test every node afterwards. Default: --verify."
@@ -108,8 +109,8 @@ def command(
     With --restore-from, the command rebuilds a lost cluster, and CLUSTER is a new directory.
     The topology, the secrets (passwords and keys), the databases and the backed-up files are
     restored from a backup repository. You need the recovery sheet, which is the list of keys
-    that `cluster backup keys --print` prints. Existing data is not changed. If the command is
-    interrupted, repeat it to continue.
+    that `cluster backup keys --print` prints. A database that already has tables is not restored, and
+    existing files are kept. If the command is interrupted, repeat it to continue.
 
     \b
     cluster up shop                        apply everything

@@ -46,14 +46,14 @@ def on_node(cluster: Cluster, node: str) -> Iterator[Role]:
 
 
 def listeners(topology: Topology) -> Iterator[Listener]:
-    """Yield the ports of collectors, for the cluster's nodes."""
+    """Yield the port of each collector. It is open to all nodes of the cluster."""
     for i, name in enumerate(topology.audit.collectors if topology.audit else ()):
         path: FieldPath = ("audit", "collectors", i)
         yield Listener(path, name, AUDIT_PORT, "records of logins", "rsyslogd", every_node(topology))
 
 
 def members(topology: Topology) -> Iterator[Members]:
-    """Yield the collectors as a group. None has to be up, because senders keep their records until one is back."""
+    """Yield the collectors as a group. All of them may be down, because the senders queue their records."""
     if topology.audit:
         yield Members("audit", "collectors", topology.audit.collectors, needed=0)
 

@@ -14,7 +14,7 @@ Change = tuple[str, str, Mapping[str, Any]]  # a description, the request, and i
 
 
 def update(mode: str = "") -> dict[str, Any]:
-    """Create the accounts in the settings, correct them, and remove those that were in earlier settings.
+    """Create or correct the configured accounts, and remove those that are no longer configured.
 
     Other accounts are kept. If `mode` is "--check", the changes are only listed.
     """
@@ -48,13 +48,13 @@ def changes(cluster: Client, wanted: Sequence[Account]) -> Iterator[Change]:
 
 
 def root_changes(cluster: Client, users: set[str], roles: set[str]) -> Iterator[Change]:
-    """Yield the changes that create the account root and then enable authentication, which requires root."""
+    """Yield the changes that enable authentication. etcd first needs an account with the name `root`."""
     fields = {"name": ROOT, "password": cluster.settings["password"]}
     yield f"set the password of {ROOT}", f"auth/user/{'changepw' if ROOT in users else 'add'}", fields
     if ROOT not in roles:
         yield f"create role {ROOT}", "auth/role/add", {"name": ROOT}
     yield f"give all rights to {ROOT}", "auth/user/grant", {"user": ROOT, "role": ROOT}
-    yield "require accounts", "auth/enable", {}
+    yield "enable authentication", "auth/enable", {}
 
 
 def account_changes(cluster: Client, wanted: Account, users: set[str], roles: set[str]) -> Iterator[Change]:

@@ -95,9 +95,9 @@ def test_services_in_use_need_consent_and_are_restored(used: Machines, tmp_path:
         assert not unexplained, "\n".join([name, *unexplained, down.out])
 
 
-def listed(line: str, difference: str) -> bool:
-    """Return whether `down` listed a difference: an account, or a file below a remaining directory."""
+def listed(line: str, output: str) -> bool:
+    """Return whether the output of `down` names a changed account, or a changed file or one of its directories."""
     kind, _, name = line[2:].partition(":")[0].partition(" ")
     if kind in ("account", "group"):
-        return name in difference
-    return any(str(folder) in difference for folder in (Path(name), *Path(name).parents) if str(folder) != "/")
+        return name in output
+    return any(str(folder) in output for folder in (Path(name), *Path(name).parents) if str(folder) != "/")

@@ -1,4 +1,4 @@
-"""TLS settings of clients, which trust only the cluster's root certificate or the chain of another certificate."""
+"""TLS settings of test clients. They trust the cluster's CA, or the chain of a certificate from files or ACME."""
 
 from dataclasses import dataclass
 from functools import cache

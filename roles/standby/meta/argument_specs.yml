@@ -8,7 +8,7 @@ argument_specs:
         description: Server ID, unique among all replicas of the same database.
       standby_source_port:
         type: int
-        description: Port at which database nodes provide copies and report their state.
+        description: Port at which database nodes report their state, and send the snapshot with which a standby server starts.
       standby_certificate:
         type: path
         description: Directory with the node's certificate and key.

@@ -1,4 +1,4 @@
-"""Checks ten times a second on every node whether its server accepts writes."""
+"""Record which database servers accept writes, ten times a second."""
 
 import subprocess
 import threading
@@ -41,18 +41,19 @@ NONE_WAITS = (
     "WHERE state LIKE 'Waiting for semi-sync ACK%' AND time > 1)"
 )
 QUESTIONS = {
-    # Writes are acknowledged only with a replica. A disconnected primary still counts its replicas for a while, so
-    # the question also excludes servers with waiting writes.
+    # A primary acknowledges a write only after a replica has received it. A disconnected primary still counts its
+    # replicas for a while, so the query also excludes servers whose writes are waiting for a replica.
     "replication": f"SELECT @@read_only = 0 AND VARIABLE_VALUE > 0 AND {NONE_WAITS} AS yes "
     "FROM information_schema.GLOBAL_STATUS WHERE VARIABLE_NAME = 'rpl_semi_sync_master_clients'",
     "replication (mysql)": f"SELECT @@read_only = 0 AND VARIABLE_VALUE > 0 AND {NONE_WAITS} AS yes "
     "FROM performance_schema.global_status WHERE VARIABLE_NAME = 'Rpl_semi_sync_source_clients'",
-    # While a node receives a copy, only root can write to it, and the copy then replaces all of its data.
+    # Not super_read_only: it is off while a node is being cloned, but only root can write then.
     "group_replication": "SELECT @@read_only = 0 AS yes",
 }
 FOLLOWS = {"replication": "SHOW SLAVE STATUS", "replication (mysql)": "SHOW REPLICA STATUS"}
 # A group member that was frozen or disconnected reports that it is writable, although it cannot commit. So the
-# sampler tries a write. In mode `replication` it must not, because a waiting write would make the nodes diverge.
+# sampler tries a write. It does not in mode `replication`: a disconnected primary would keep that write in its
+# binary log, and then differ from the new primary.
 TABLE = "shop.sampler"
 WRITES = {"group_replication": f"REPLACE INTO {TABLE} VALUES (1, NOW(6))"}  # an unchanged row needs no commit
 Spans = list[tuple[float, float]]  # (begin, end) as values of time.monotonic()
@@ -75,7 +76,7 @@ class Sample(NamedTuple):
 
 
 class Sampler:
-    """Collects samples of all nodes until the end of the block. It does nothing in modes with several writers.
+    """A context manager that collects samples of all nodes. It does nothing in modes with several writers.
 
     Args:
         addresses: The address of each node, by name.
@@ -121,7 +122,7 @@ class Sampler:
 
 
 def end(process: "subprocess.Popen[str]") -> None:
-    """End the sampler on a node, and kill its client if it does not end in time."""
+    """End the sampling loop on a node. If that takes too long, kill the local process that started it."""
     try:
         process.communicate(timeout=PATIENCE)
     except subprocess.TimeoutExpired:
@@ -133,8 +134,8 @@ def two_writers(samples: Mapping[str, list[Sample]], followed: Mapping[str, str]
 
     Args:
         samples: The samples of each node, by name.
-        followed: The address of each node, by name, if a node accepts writes only while a replica follows it
-            (semi-synchronous replication). None in other modes.
+        followed: The address of each node, by name. Only for semi-synchronous replication, where a primary needs
+            a replica to accept writes. None in other modes.
     """
     took = {node: spans(rows, lambda row: row.yes) for node, rows in samples.items()}
     for node, address in (followed or {}).items():
@@ -151,7 +152,7 @@ def two_writers(samples: Mapping[str, list[Sample]], followed: Mapping[str, str]
 
 
 def spans(samples: list[Sample], true: Callable[[Sample], bool]) -> Spans:
-    """Return the intervals between consecutive samples that meet a condition and are at most a second apart."""
+    """Return the periods in which all samples meet a condition. A gap of more than a second ends a period."""
     return [
         (first.ended, second.began)
         for first, second in pairwise(samples)

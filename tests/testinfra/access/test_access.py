@@ -30,7 +30,7 @@ def operator_by_role(node):
 
 
 def rights(node):
-    """Return the command that prints which sudo commands one operator of each role may run."""
+    """Return a shell command that lists the sudo rights of one operator of each role."""
     lines = (
         f"echo {role} $(runuser -u {shlex.quote(name)} -- sh -c {shlex.quote(TRY)})"
         for role, name in operator_by_role(node).items()
@@ -71,7 +71,7 @@ def log_in_with_invalid_certificates(node, certificates):
 
 
 WRONG = {
-    "that has expired or is of another authority": (
+    "that has expired or was signed by another CA": (
         UserCertificate("operator-{}", life=timedelta(minutes=-1)),
         UserCertificate("operator-{}", authority=ssh_private_key()),
     ),

@@ -76,7 +76,7 @@ def entry(found: Server, port: int, nodes: Mapping[str, str], check: Mapping[str
 
 
 def other_checks(found: Server, check: Mapping[str, str]) -> Iterator[str]:
-    """Yield the health check parameters in which a server differs from `check`, the settings of its backend."""
+    """Yield the health check parameters of a server that differ from those of its backend."""
     if check.get("check") and not found.settings.get("check"):
         yield "no-check"
     elif check.get("check"):
@@ -87,7 +87,7 @@ def other_checks(found: Server, check: Mapping[str, str]) -> Iterator[str]:
 
 
 def entries(servers: Iterable[Server], port: int, nodes: Mapping[str, str]) -> dict[str, Any]:
-    """Return `servers` of a backend."""
+    """Return the value of the topology field `servers` for a backend."""
     servers = list(servers)
     check = next((each.settings for each in servers if each.settings.get("check")), {})
     names = unique_names((each.name for each in servers), "server")
