@@ -52,7 +52,9 @@ def test_free_disk_space_is_monitored(node, observed):
 
 
 def test_node_accepts_reads_unless_it_is_delayed(node, observed):
-    write, read, unknown_path = observed["itself"].stdout.split()
+    answers = observed["itself"].stdout.split()
+    assert answers, f"the health endpoint does not answer: {observed['itself'].stderr.strip().splitlines()[-1:]}"
+    write, read, unknown_path = answers
     expected = write if node.vars["doorbell_max_lag_seconds"] < 0 else "200"
     assert (read, unknown_path) == (expected, "503")
     assert write in ("200", "503")
