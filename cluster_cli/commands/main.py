@@ -1,6 +1,7 @@
 """The `cluster` command. It loads subcommands by name, and prints all errors."""
 
 import importlib
+import gc
 import json
 import os
 import sys
@@ -96,6 +97,7 @@ def main(arguments: list[str] | None = None) -> None:
     """Run the command line, and exit with the code of docs/reference/exit-codes.md."""
     session, words = Session(), sys.argv[1:] if arguments is None else arguments
     os.environ.setdefault("PYDANTIC_DISABLE_PLUGINS", "__all__")  # else pydantic scans all packages for plugins
+    gc.set_threshold(100_000)  # most objects come from imports and are never garbage
     try:
         code = cluster.main(words, prog_name="cluster", standalone_mode=False, obj=session)
     except click.exceptions.Abort:
@@ -121,6 +123,7 @@ def main(arguments: list[str] | None = None) -> None:
         if session.debug:
             raise
         code = print_error(unexpected(error), session)
+    gc.freeze()  # the process ends, so Python need not search for garbage
     sys.exit(int(code or 0))
 
 
