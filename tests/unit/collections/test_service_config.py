@@ -1,5 +1,6 @@
 """How a unit is started with its current files."""
 
+import threading
 from pathlib import Path
 from types import SimpleNamespace
 from typing import Any
@@ -10,6 +11,9 @@ from ansible.plugins.action import ActionBase
 
 from cluster_cli.collections.ansible_collections.cluster.core.plugins.action.service_config import ActionModule
 from cluster_cli.collections.ansible_collections.cluster.core.plugins.modules import service_config
+from cluster_cli.collections.ansible_collections.cluster.core.plugins.plugin_utils.node_messages import (
+    NodeMessages,
+)
 
 DROP_IN = "/etc/systemd/system/haproxy.service.d/40-sandbox.conf"
 
@@ -95,3 +99,31 @@ def test_a_failure_stops_the_service_only_on_other_nodes_of_the_play(
     assert change("web1", "Set up web servers", fails=True)["failed"]
     assert "because the change failed on web1" in change("web2", "Set up web servers")["msg"]
     assert change("lb1", "Set up load balancers") == {"changed": True}
+
+
+@pytest.mark.parametrize(("verdict", "expected"), [("succeeded", ["start"]), ("failed", [])])
+def test_a_new_node_can_start_after_the_others_know_it(
+    monkeypatch: pytest.MonkeyPatch, tmp_path: Path, verdict: str, expected: list[str]
+) -> None:
+    """A new keepalived gets no advertisements from the holder of an address until the holder is reloaded."""
+    monkeypatch.setattr(constants, "DEFAULT_LOCAL_TMP", str(tmp_path))
+    monkeypatch.setattr(ActionBase, "run", lambda *_: {})
+    holder = NodeMessages("keepalived-", {"inventory_hostname": "lb1"})
+    holder.publish("state", "1")
+    done: list[str] = []
+
+    def execute(module_args: dict[str, Any], **_: Any) -> dict[str, Any]:
+        done.extend(() if module_args["look"] else ("start",))
+        return {"action": "start", "usage": 0}
+
+    action = ActionModule.__new__(ActionModule)
+    action._task = SimpleNamespace(args={"service": "keepalived", "start_last": True}, check_mode=False)
+    action._execute_module = execute
+    variables = {"inventory_hostname": "lb3", "ansible_play_hosts": ["lb1", "lb3"]}
+    thread = threading.Thread(target=action.run, args=(None, variables), daemon=True)
+    thread.start()
+    thread.join(0.2)
+    assert not done
+    holder.publish(verdict)
+    thread.join(5)
+    assert (done, thread.is_alive()) == (expected, False)

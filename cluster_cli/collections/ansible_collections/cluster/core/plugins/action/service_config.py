@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import fcntl
 import re
+import sys
 from typing import Any
 
 from ansible.plugins.action import ActionBase
@@ -29,7 +30,7 @@ class ActionModule(ActionBase):  # type: ignore[misc]
             state["changed"] = not state.get("failed") and state.get("action") != "none"
             return state
         if not in_turn:
-            return self._call(task_vars)
+            return self._start(messages, task_vars)
         if state["usage"]:
             messages.wait_for_less_used_nodes(state["usage"])
         return self._change_in_turn(messages, task_vars)
@@ -45,6 +46,19 @@ class ActionModule(ActionBase):  # type: ignore[misc]
         )
         return result
 
+    def _start(self, messages: NodeMessages, task_vars: dict[str, Any] | None) -> dict[str, Any]:
+        """Make a change that affects no clients. With `start_last`, all other changes must have succeeded."""
+        if self._task.args.get("start_last"):
+            messages.wait_for_less_used_nodes(sys.maxsize)
+            if failed := messages.senders("failed"):
+                return self._not_changed(failed[0])
+        return self._call(task_vars)
+
+    def _not_changed(self, failed: str) -> dict[str, Any]:
+        """Return the result of a node that is not changed, because another one failed."""
+        why = f"because the change failed on {failed}"
+        return {"failed": True, "msg": f"{self._task.args['service']} was not changed on this node, {why}"}
+
     def _change_in_turn(self, messages: NodeMessages, task_vars: dict[str, Any] | None) -> dict[str, Any]:
         """Wait for this node's turn, then change it, unless another node failed before.
 
@@ -54,8 +68,7 @@ class ActionModule(ActionBase):  # type: ignore[misc]
             fcntl.flock(lock, fcntl.LOCK_EX)
             if failed := messages.senders("failed"):
                 self._call(task_vars, put_back=True)
-                why = f"because the change failed on {failed[0]}"
-                return {"failed": True, "msg": f"{self._task.args['service']} was not changed on this node, {why}"}
+                return self._not_changed(failed[0])
             if self._task.args.get("canary") and messages.senders("succeeded"):
                 fcntl.flock(lock, fcntl.LOCK_UN)
             verdict = "failed"  # also if the connection is lost, which raises an exception

@@ -63,6 +63,10 @@ options:
     description: Whether the other nodes are changed in parallel when the first one is healthy.
     type: bool
     default: false
+  start_last:
+    description: Whether a stopped service starts only after the running ones on other nodes were changed.
+    type: bool
+    default: false
   in_use:
     description:
       - Shell command that succeeds if clients use this node now, for example because it holds a virtual address.
@@ -378,6 +382,7 @@ def main():
             "timeout": {"type": "int", "default": 10},
             "enabled": {"type": "bool", "default": True},
             "canary": {"type": "bool", "default": False},
+            "start_last": {"type": "bool", "default": False},
             "in_use": {"type": "str", "aliases": ["carries"]},
             "keep_running_if": {"type": "str"},
             "roll_back": {"type": "bool", "default": True},
