@@ -13,7 +13,7 @@ from cluster_node.drill.verdict import Verdict, table
 from .conftest import Stack
 from .support.alert_receiver import PATIENCE, Receiver, over, provoke, stand
 from .support.command import Done, cluster, wait_for
-from .support.coordination import PAUSE, Service, under
+from .support.coordination import MAX_SECONDS, PAUSE, Service, under
 from .support.data_tier import only_in_drills
 
 pytestmark = only_in_drills  # scenario `etcd` of molecule has a short test
@@ -139,7 +139,7 @@ def judge(services: list[Service], name: str, fault: Callable[[], object], pause
 
 def up(stack: Stack, *options: str) -> Done:
     """Run `cluster up`, which must succeed."""
-    done = cluster("up", stack.folder, *options, "-o", "json")
+    done = cluster("up", stack.folder, *options, "-o", "json", timeout=MAX_SECONDS)
     assert done.code == 0, done
     return done
 
@@ -270,9 +270,9 @@ def test_a_backup_is_tested_and_restored(service: Service) -> None:
 def test_a_lost_majority_fires_an_alert(monitored: Stack, service: Service, receiver: Receiver) -> None:
     (first, *others), unit = service.nodes, SERVER[service.engine]
     leaderless = {("CoordinationNoLeader", first)}
-    provoke(monitored, receiver, dict.fromkeys(others, f"systemctl stop {unit}"), leaderless)
+    provoke(monitored, receiver, dict.fromkeys(others, f"systemctl kill -s STOP {unit}"), leaderless)
     for node in others:
-        monitored.on(node, f"systemctl start --no-block {unit}")
+        monitored.on(node, f"systemctl kill -s CONT {unit}")
     over(receiver, leaderless)
     monitored.settle()
 

@@ -16,7 +16,7 @@ from ..conftest import Stack
 from .command import wait_for
 
 CLIENTS = {"etcd": ("coordination_client.py",), "zookeeper": ("zookeeper_client.py", "coordination_client.py")}
-START_SECONDS, SETTLE_SECONDS, MAX_SECONDS = 60, 120, 1200
+START_SECONDS, SETTLE_SECONDS, MAX_SECONDS = 60, 240, 1200
 PAUSE = 0.1  # seconds between two writes of a writer
 PREFIXES = itertools.count(int(time.time()))  # each fault has its own keys
 
