@@ -109,7 +109,7 @@ class Site:
     def run(self, node: str, command: str) -> str:
         """Run a shell command as root on a machine."""
         done = self.machines.run(node, command)
-        assert done.returncode == 0, done
+        assert done.returncode == 0, f"{command}\n{done.stdout[-2000:]}\n{done.stderr[-2000:]}"
         return str(done.stdout).strip()
 
     def rows(self, schema: str) -> set[str]:
