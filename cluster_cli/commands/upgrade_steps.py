@@ -15,7 +15,7 @@ from cluster_cli.commands.node_turns import take_turns
 from cluster_cli.commands.package_upgrade import PackageUpgrade
 from cluster_cli.commands.release_upgrade import ReleaseUpgrade
 from cluster_cli.commands.timeline import Timeline, show_unapplied
-from cluster_cli.operations.upgrade import progress
+from cluster_cli.operations.upgrade import packages, progress
 from cluster_cli.operations.upgrade.plan import UpgradePlan, lines
 from cluster_cli.render.workspace import Workspace, command_line, short_path
 
@@ -56,6 +56,8 @@ def upgrade(request: Request) -> int:
         if request.release
         else PackageUpgrade(workspace, options, nodes, request.packages, everything=request.everything)
     )
+    if not (request.release and workspace.topology.is_lab):
+        wait_for_installations(workspace)
     plan, timeline, lab = work.plan(), Timeline(), workspace.topology.is_lab
     for line in (*lines(plan), *(() if plan.nodes else ("there is nothing to upgrade",))):
         click.echo(line, err=True)
@@ -83,6 +85,13 @@ def upgrade(request: Request) -> int:
         again, test = "the same command without --dry-run", f"cluster verify {short_path(workspace)}"
         click.echo(f"next: {again if options.dry else test}", err=True)
     return Exit.OK
+
+
+def wait_for_installations(workspace: Workspace) -> None:
+    """Wait for the installations that nodes continued after the command was interrupted."""
+    for node in progress.to_repeat(workspace):
+        click.echo(f"waiting until {node} has no installation running", err=True)
+        packages.wait_for_installation(workspace.host(node))
 
 
 def consequence(plan: UpgradePlan, *, deleting: bool) -> str:

@@ -1,6 +1,7 @@
 """List and install updates of Debian packages. The argument is a JSON request, and the output is a JSON answer.
 
     {"step": "list"}                                     the available updates
+    {"step": "wait"}                                     only wait for an installation that is running
     {"step": "install", "versions": {"nginx": "1.2"}}    install these versions, even if they are older
     {"step": "release", "old": "bookworm", "new": "trixie"}    upgrade the whole system to a new Debian release
 

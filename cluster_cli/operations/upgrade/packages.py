@@ -4,6 +4,7 @@ import json
 import math
 import time
 from collections.abc import Mapping, Sequence
+from contextlib import suppress
 from dataclasses import dataclass
 from typing import Any
 
@@ -59,6 +60,12 @@ def available(hosts: Sequence[Host]) -> dict[str, System]:
         node: System(answer["release"], [Update(**row) for row in answer["updates"]], answer["upgrading"])
         for node, answer in answers.items()
     }
+
+
+def wait_for_installation(host: Host) -> None:
+    """Wait until an installation on a node has ended, which can take longer than `available` waits."""
+    with suppress(ClusterError):  # the next request reports it
+        request(host, {"step": "wait"}, INSTALL_SECONDS)
 
 
 def selected(updates: Sequence[Update], names: Sequence[str], *, everything: bool) -> list[Update]:

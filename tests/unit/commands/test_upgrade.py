@@ -179,3 +179,14 @@ def test_the_last_node_gets_its_requests_back(tmp_path: Path, monkeypatch: pytes
     done = upgrade(tmp_path, "--release", "trixie", text=TEXT)
     assert "lb1  serves clients again" in done.stderr
     assert (directed, progress.unfinished(workspace)) == ([workspace.topology], ())
+
+
+def test_a_running_installation_has_more_time_than_a_list(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    """A machine continues to install a new release after an interruption, for many minutes."""
+    (tmp_path / "topology.yml").write_text(MACHINES)
+    progress.begin(Workspace.open(tmp_path), "web1")
+    asked: list[tuple[str, float]] = []
+    monkeypatch.setattr(packages, "request", lambda host, _, seconds: asked.append((host.name, seconds)))
+    done = upgrade(tmp_path, "--dry-run", text=MACHINES)
+    assert done.stderr.startswith("waiting until web1 has no installation running\n")
+    assert asked == [("web1", packages.INSTALL_SECONDS)]
