@@ -51,12 +51,15 @@ MEMCACHED = """\
 # Runs a statement with a client of Memcached on its node, and prints the error if there is one.
 MEMCACHED_CLIENT = """
 import sys
+from dataclasses import replace
 sys.path.insert(0, "/usr/local/lib/cluster/memcached")
 from cluster_node.memcached.client import connection, session
 from cluster_node.memcached.settings import read_settings
+settings = read_settings()
+settings = replace(settings, accounts={accounts} or settings.accounts)
 try:
-    with session(read_settings()) as client, connection(read_settings()) as connected:
-        print({})
+    with session(settings) as client, connection(settings) as connected:
+        print({expression})
 except Exception as error:
     print(error)
 """
@@ -202,9 +205,10 @@ def restored(cache: Cache, value: str) -> None:
     run(cache, "restore", "sessions", "--delete-previous", "--yes")
 
 
-def memcached(cache: Cache, node: str, expression: str) -> str:
+def memcached(cache: Cache, node: str, expression: str, **accounts: str) -> str:
     """Return the value of an expression with a client of Memcached on a node, or its error."""
-    return cache.stack.on(node, f"python3 -IB -c {shlex.quote(MEMCACHED_CLIENT.format(expression))}").strip()
+    program = MEMCACHED_CLIENT.format(expression=expression, accounts=accounts)
+    return cache.stack.on(node, f"python3 -IB -c {shlex.quote(program)}").strip()
 
 
 def killed(cache: Cache) -> Callable[[Writers], object]:
@@ -395,14 +399,12 @@ def test_a_frozen_memcached_fires_an_alert(cache: Cache, receiver: Receiver) -> 
 @only_in_drills
 def test_memcached_keeps_its_keys_when_its_accounts_change(cache: Cache) -> None:
     secret = cluster("secrets", "show", "memcached_parts.shop", "-C", cache.stack.folder).out.strip()
-    old_login = f"client.log_in('shop', {secret!r}) or 'accepted'"
-    assert memcached(cache, "c2", old_login) == "accepted"
-    memcached(cache, "c2", "client.set('kept', 'yes', 3600)")
+    memcached(cache, "c2", "client.set('kept', 'yes', 3600)", shop=secret)
     topology = cache.stack.folder / "topology.yml"
     topology.write_text(topology.read_text().replace("true, accounts: {shop:", "true, accounts: {store:"))
     up(cache.stack, "--only", "caches")
     assert memcached(cache, "c2", "client.get('kept')") == "yes"
-    assert "Auth failure" in memcached(cache, "c2", old_login)
+    assert "Auth failure" in memcached(cache, "c2", "client.get('kept')", shop=secret)
 
 
 @only_in_drills
