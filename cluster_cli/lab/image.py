@@ -137,10 +137,15 @@ def _stream(argv: Sequence[str], notify: Notify) -> None:
         text=True,
         errors="replace",
     ) as builder:
-        for line in builder.stdout or ():
-            output.append(line)
-            if progress := progress_line(line):
-                notify(progress)
+        try:
+            for line in builder.stdout or ():
+                output.append(line)
+                if progress := progress_line(line):
+                    notify(progress)
+        except BaseException:
+            builder.terminate()  # Ctrl-C does not reach `timeout`, which has its own process group
+            builder.communicate()  # the builder removes its mounts first
+            raise
     if builder.returncode:
         raise build_failed(builder.returncode, "".join(output))
 

@@ -1,10 +1,12 @@
 """The recipe of the image, the calls that build it, and the errors of a failed build."""
 
+import os
 from dataclasses import replace
 from pathlib import Path
 
 import pytest
 
+from cluster_cli.lab import image
 from cluster_cli.lab.image import build_failed, mmdebstrap_command, progress_line, with_mariadb
 from cluster_cli.lab.recipe import Recipe
 
@@ -73,3 +75,14 @@ def test_unimportant_output_is_not_shown_as_progress():
     assert progress_line("STEP 2/5: RUN x\n") == "STEP 2/5: RUN x"
     assert progress_line("I: running --customize-hook in shell: sh -c 'chroot\n") == ""
     assert progress_line("Get:1 http://m.example bookworm\n") == ""
+
+
+def test_an_interrupted_build_leaves_no_process(tmp_path):
+    def interrupt(_text):
+        raise KeyboardInterrupt
+
+    script = f"sleep 30 & echo $$ > {tmp_path}/pid; trap 'wait; exit' TERM; echo 'I: unpacking'; wait"
+    with pytest.raises(KeyboardInterrupt):
+        image._stream(["sh", "-c", script], interrupt)
+    with pytest.raises(ProcessLookupError):
+        os.kill(int((tmp_path / "pid").read_text()), 0)
