@@ -1,7 +1,7 @@
 """The `cluster` command. It loads subcommands by name, and prints all errors."""
 
-import importlib
 import gc
+import importlib
 import json
 import os
 import sys

@@ -56,8 +56,8 @@ WITH_NODES = (
     Defect(
         "The first failure stops a change of redundant nodes.",
         f"{PLUGINS}/action/service_config.py",
-        'if failed := messages.senders("failed"):',
-        'if failed := messages.senders("never"):',
+        'if failed := messages.senders("failed"):\n                self._call(',
+        'if failed := messages.senders("never"):\n                self._call(',
         "e2e first",
         "test_a_failed_reload_stops_the_run_without_effect_on_clients",
     ),

@@ -28,10 +28,10 @@ def test_event_is_accepted(event: str) -> None:
         ("*:0/0", "has no second value"),
         ("*-*-15/17 1:00", "has no second value"),
         ("*-6/7-1 1:00", "has no second value"),
-        ("Mon..Wed..Fri 01:00", "is not a calendar event"),
-        ("*:*/15", "is not a calendar event"),
-        ("*:*,5", "is not a calendar event"),
-        ("24:00", "is not a calendar event"),
+        ("Mon..Wed..Fri 01:00", "is not a systemd calendar event"),
+        ("*:*/15", "is not a systemd calendar event"),
+        ("*:*,5", "is not a systemd calendar event"),
+        ("24:00", "is not a systemd calendar event"),
     ],
 )
 def test_event_is_refused(event: str, why: str) -> None:
