@@ -83,7 +83,7 @@ def test_undeclared_and_missing_sockets_are_reported(lab: Stack) -> None:
         assert done.code == 5, done
         assert "tcp 127.0.0.1:4444 of python3" in done.err, done
         assert "tcp *:4445 of nginx" in done.err, done
-        assert "web shop: nginx on tcp:*:80" in done.err, done
+        assert "web shop: expected nginx on tcp:*:80" in done.err, done
     finally:
         lab.on("web1", "systemctl stop intruder")
         lab.on("web1", "sed -i 's/listen 4445;/listen 80;/' /etc/nginx/nginx.conf && systemctl reload nginx")
