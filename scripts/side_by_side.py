@@ -1,7 +1,6 @@
 """Runs long tests as parallel processes, each with its own log. scripts/molecule and scripts/e2e use it.
 
-The environment variable JOBS is the number of parallel tests, 3 by default:
-labs often wait, so two of them leave two processors partly idle.
+The environment variable JOBS is the number of parallel tests, 2 by default.
 This limit applies to both scripts together, which may run at the same time.
 Tests may exceed their time limits on a busy machine, so the script repeats one
 or two failed tests, each without others in parallel, and reports that.
@@ -25,7 +24,7 @@ VERDICT = re.compile(r"(PASSED|FAILED)\b")  # the last line of a log
 LAST_LINES = 60  # of the log of a failed test
 NAME_WIDTH = 18
 MAX_REPEATED = 2  # with more failures, no test is repeated
-JOBS = int(os.environ.get("JOBS", "3"))
+JOBS = int(os.environ.get("JOBS", "2"))
 PLACES = [ROOT / ".venv" / f"place-{number}" for number in range(JOBS)]  # lock files, one for each parallel test
 
 running: dict[str, subprocess.Popen[str]] = {}
