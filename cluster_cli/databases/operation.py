@@ -56,7 +56,7 @@ class Result:
     seconds: float | None
 
     def as_json(self, verb: str) -> str:
-        """Return the result as JSON for scripts (docs/reference/databases.md)."""
+        """Return the result as JSON for scripts (docs/reference/up-json.md)."""
         plan = self.plan
         row = {"node": plan.node, "will": plan.will, "stake": plan.stake, "evidence": list(plan.evidence)}
         return json.dumps(

@@ -10,7 +10,7 @@ SCHEMA_VERSION = 1
 
 
 def alerts_document(workspace: Workspace) -> dict[str, Any]:
-    """Return the document of `cluster alerts` (docs/reference/alerts.md).
+    """Return the document of `cluster alerts` (docs/reference/status.md).
 
     Raises ClusterError if monitoring is not configured (exit 2), or if no monitoring node answers (exit 4).
     """

@@ -43,23 +43,12 @@ def printed(capsys: pytest.CaptureFixture[str], *words: str) -> tuple[str, str]:
 
 
 def test_failed_task() -> None:
-    (shown, _) = samples("reference/errors.md", "text")
+    (shown,) = samples("reference/errors.md", "text")
     (journal,) = re.findall(r"the journal is (\S+)", shown)
     (why,) = re.findall(r"why:   (.*)", shown)
     task = TaskEnded("web", "web", "Run nginx with this configuration", "web1", "failed", 0.5, why)
     run = SimpleNamespace(journal=journal)
     assert shown == f"error: {failed_task(task, cast('Any', run), Path('shop'))}\n"
-
-
-def test_problems_of_a_topology(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
-) -> None:
-    text = templates.text("lab", "shop").replace("  web3: {}\n", "").replace("  ops1: {}\n", "")
-    (folder := tmp_path / "shop").mkdir()
-    (folder / "topology.yml").write_text(text)
-    monkeypatch.chdir(tmp_path)
-    _, error = printed(capsys, "validate", "shop")
-    assert samples("reference/errors.md", "text")[1] == error.replace(str(tmp_path), "/home/you")
 
 
 def test_error_as_json(
