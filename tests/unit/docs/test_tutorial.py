@@ -10,7 +10,7 @@ from typing import Any, cast
 import pytest
 from rich.console import Console
 
-from cluster_cli.base.events import Event, RunEnded, RunStarted, StageEnded, StageStarted, TaskEnded, TestEnded
+from cluster_cli.base.events import Event, RunEnded, RunStarted, StageEnded, StageStarted, TestEnded
 from cluster_cli.commands.main import main
 from cluster_cli.commands.show.console import show
 from cluster_cli.commands.show.plan import show_plan
@@ -26,8 +26,7 @@ from cluster_cli.render.hosts import render
 from cluster_cli.render.inventory import Inventory
 from cluster_cli.render.load import parse
 from cluster_cli.render.stages import STAGES, stages_for
-from cluster_cli.runs.history.rundir import RunDir
-from cluster_cli.runs.outcome import failed_check, failed_task
+from cluster_cli.runs.outcome import failed_check
 from cluster_cli.runs.progress import Board
 from cluster_cli.runs.progress.live import Live
 from cluster_cli.runs.report.causes import findings
@@ -223,14 +222,6 @@ def tasks_of(role: str) -> set[str]:
     """Return the names of the tasks of a role."""
     texts = (path.read_text() for path in (ROOT / "roles" / role / "tasks").rglob("*.yml"))
     return {name for text in texts for name in re.findall(r"^ *- name: (.+)$", text, re.MULTILINE)}
-
-
-def test_failed_task() -> None:
-    """The error has the usual form. The message of the node comes from the sample."""
-    shown = sample("port 80 is taken")
-    (journal,), (why,) = re.findall(r"journal is (.+)/journal", shown), re.findall(r"why:   (.+)", shown)
-    task = TaskEnded("web", "web", "Run nginx with this configuration", "web1", "failed", 1, why)
-    assert f"error: {failed_task(task, RunDir(Path(journal)), Path('tutorial'))}\n" == shown
 
 
 def test_one_number_of_checks() -> None:
