@@ -12,6 +12,9 @@
 - name: Set up the firewall
   ansible.builtin.import_playbook: firewall.yml
 
+- name: Delay packets between sites
+  ansible.builtin.import_playbook: distance.yml
+
 - name: Harden the nodes
   ansible.builtin.import_playbook: hardening.yml
 

@@ -15,7 +15,7 @@ GROUPS = {
     ),
     "Look at a cluster": ("status", "logs", "report", "history", "alerts", "forecast", "graph", "list"),
     "Work on nodes": ("node", "ssh", "exec", "trust"),
-    "Databases": ("db", "switchover", "failover", "rejoin", "recover"),
+    "Databases": ("db", "switchover", "failover", "rejoin", "recover", "site"),
     "Backups": ("backup", "backups", "restore"),
     "Passwords, certificates and operators": ("secrets", "certs", "access"),
     "This program": ("help", "version", "doctor", "schema"),

@@ -8,6 +8,7 @@ from ipaddress import IPv4Address, IPv4Network
 
 from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.lab import command, image, network, plan
+from cluster_cli.lab.archive import archive
 from cluster_cli.lab.command import Done
 from cluster_cli.lab.engine import Container, Engine, NetworkAddresses, sudo_prefix
 from cluster_cli.lab.node_setup import await_sshd, prepare_node, wait_booted
@@ -189,6 +190,10 @@ class Lab:
     def exec(self, node: str, argv: Sequence[str], stdin: str | None = None, timeout: float = 60) -> Done:
         """Run a program as root on a node, and return the result."""
         return self.engine.exec(self._container(node), argv, stdin=stdin, timeout=timeout)
+
+    def copy_to(self, node: str, files: Mapping[str, str], links: Mapping[str, str]) -> None:
+        """Write files and symbolic links on a node, which may be stopped. For the arguments, see `archive`."""
+        self.engine.run("cp", "-", f"{self._container(node)}:/", stdin=archive(files, links))
 
     def kill(self, node: str) -> None:
         """Kill all processes of a node, as in a power failure."""

@@ -10,6 +10,7 @@ from cluster_cli.services.certificates.service import CERTIFICATES
 from cluster_cli.services.coordination.service import COORDINATION
 from cluster_cli.services.database.service import DATABASE
 from cluster_cli.services.database.standby import STANDBY
+from cluster_cli.services.distance import DISTANCE
 from cluster_cli.services.firewall.service import FIREWALL
 from cluster_cli.services.hardening.service import HARDENING
 from cluster_cli.services.keepalived import KEEPALIVED
@@ -28,6 +29,7 @@ SERVICES: tuple[Service, ...] = (
     NETWORK,
     SSH_TRUST,
     FIREWALL,
+    DISTANCE,
     HARDENING,
     ACCESS,
     NTP,

@@ -9,6 +9,7 @@ from cluster_cli.topology.base import Model, NodeList, Weight
 from cluster_cli.topology.caches import Cache
 from cluster_cli.topology.coordination import Coordination
 from cluster_cli.topology.databases import Database
+from cluster_cli.topology.distance import Distance
 from cluster_cli.topology.fields import (
     Address,
     FilePath,
@@ -99,6 +100,11 @@ class Lab(Model):
         default=None,
         description="Base image of the nodes, such as `registry.example.com/debian:12`. Default: built from "
         "Debian packages, without an image registry.",
+    )
+    distance: Distance | None = Field(
+        default=None,
+        description="Delay and loss of packets between nodes whose `site` differs, including their virtual IPs. "
+        "Nodes without a site and the control machine are not affected. Ignored for existing machines.",
     )
 
 

@@ -18,6 +18,7 @@ KINDS = {
     "int_parsing_size": "a whole number",
     "int_from_float": "a whole number",
     "finite_number": "a whole number",
+    "float_type": "a number",
     "bool_type": "true or false",
     "bool_parsing": "true or false",
     "tuple_type": "a list, as in [a, b]",

@@ -44,7 +44,9 @@ def files_of(group: str) -> list[Path]:
 def scenarios() -> set[str]:
     """Return the molecule scenarios that `make test` runs."""
     molecule = script("molecule")
-    return set(molecule.scenarios()) - molecule.tested_in_another() - molecule.SECOND_ENGINE
+    return (
+        set(molecule.scenarios()) - molecule.tested_in_another() - molecule.SECOND_ENGINE - molecule.ONLY_FOR_LABS
+    )
 
 
 def functions_in(file: Path) -> set[str]:

@@ -18,7 +18,10 @@ from cluster_cli.services import SERVICES
 from cluster_cli.topology.model import Topology
 
 SCHEMA_VERSION = 1
-ORDER = ("virtual_ips", "load_balancers", "databases", "backups", "logs", "time", "alerts", "runs", "certificates")
+ORDER = (
+    "cut_sites",  # a cut is the cause of other problems
+    *("virtual_ips", "load_balancers", "databases", "backups", "logs", "time", "alerts", "runs", "certificates"),
+)
 PARTS = sorted(
     (part for service in SERVICES for part in service.status),
     key=lambda each: ORDER.index(each.part) if each.part in ORDER else len(ORDER),

@@ -27,6 +27,7 @@ network:
 lab: # only for podman and docker
   release: trixie # Debian 13; default: bookworm, which is Debian 12
   # image: registry.example.com/debian:13 # a base image instead of a release; default: built from packages
+  # distance: {round_trip: 20ms, loss: 0.5} # between nodes at different sites; the loss is in percent
 # A node of a lab can have another release, for software that only that release has. For example:
 # nodes: {db1: {release: sid}}
 

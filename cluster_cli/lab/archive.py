@@ -1,0 +1,24 @@
+"""Small tar archives, which the container engine unpacks in a node."""
+
+import io
+import tarfile
+import time
+from collections.abc import Mapping
+
+
+def archive(files: Mapping[str, str], links: Mapping[str, str]) -> str:
+    """Return a tar archive of files that belong to root. It is text, because all paths and contents must be ASCII.
+
+    Args:
+        files: The content of each file, by its absolute path.
+        links: The target of each symbolic link, by its absolute path.
+    """
+    buffer = io.BytesIO()
+    with tarfile.open(fileobj=buffer, mode="w", format=tarfile.USTAR_FORMAT) as tar:
+        for path in (*files, *links):
+            entry, content = tarfile.TarInfo(path.lstrip("/")), files.get(path, "").encode("ascii")
+            entry.size, entry.mtime = len(content), int(time.time())
+            if path in links:
+                entry.type, entry.linkname = tarfile.SYMTYPE, links[path]
+            tar.addfile(entry, io.BytesIO(content))
+    return buffer.getvalue().decode("ascii")

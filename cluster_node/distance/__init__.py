@@ -1,0 +1,1 @@
+"""The program that delays packets between the sites of a lab."""

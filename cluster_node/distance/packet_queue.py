@@ -1,0 +1,103 @@
+"""A netfilter queue, in which the kernel keeps packets until a program accepts them.
+
+The constants and the layout of messages are those of linux/netlink.h and linux/netfilter/nfnetlink_queue.h.
+Netlink headers have the byte order of the machine, and netfilter's values have that of the network.
+"""
+
+import os
+import select
+import socket
+import struct
+
+NETLINK_NETFILTER, SOL_NETLINK, NETLINK_NO_ENOBUFS, SO_RCVBUFFORCE = 12, 270, 5, 33
+NLM_F_REQUEST, NLM_F_ACK, NLMSG_ERROR = 1, 4, 2
+MSG_PACKET, MSG_CONFIG, MSG_VERDICT_BATCH = 0x300, 0x302, 0x303  # the high byte is NFNL_SUBSYS_QUEUE
+PACKET_HDR, VERDICT_HDR = 1, 2
+CFG_CMD, CFG_PARAMS, CFG_QUEUE_MAXLEN, CFG_MASK, CFG_FLAGS = 1, 2, 3, 4, 5
+CMD_BIND, COPY_META, NF_ACCEPT = 1, 1, 1
+F_GSO = 4  # the kernel does not split large TCP packets before it queues them
+
+HEADER = struct.Struct("=IHHII")  # length, type, flags, sequence number, port
+QUEUE_HEADER = struct.Struct("!BBH")  # address family, version, number of the queue
+ATTRIBUTE = struct.Struct("=HH")  # length, type
+MAX_PACKETS = 65536  # the kernel drops packets that arrive at a full queue
+BUFFER_BYTES = 16 * 1024 * 1024  # for notices of packets that arrive while the program waits for a processor
+NOTICE_BYTES = 512
+NOTICES_AT_ONCE = 256  # limits the time for reading, during which no packet is accepted
+
+
+def attribute(kind: int, value: bytes) -> bytes:
+    """Return a netlink attribute, padded to a multiple of four bytes."""
+    return ATTRIBUTE.pack(ATTRIBUTE.size + len(value), kind) + value + bytes(-len(value) % 4)
+
+
+def message(kind: int, queue: int, attributes: bytes, flags: int = 0) -> bytes:
+    """Return a request for a queue."""
+    body = QUEUE_HEADER.pack(socket.AF_UNSPEC, 0, queue) + attributes
+    return HEADER.pack(HEADER.size + len(body), kind, NLM_F_REQUEST | flags, 0, 0) + body
+
+
+def bind_request(queue: int) -> bytes:
+    """Return the request for notices of a queue's packets, without their content."""
+    attributes = (
+        attribute(CFG_CMD, struct.pack("!BxH", CMD_BIND, socket.AF_UNSPEC)),
+        attribute(CFG_PARAMS, struct.pack("!IB", 0, COPY_META)),
+        attribute(CFG_QUEUE_MAXLEN, struct.pack("!I", MAX_PACKETS)),
+        attribute(CFG_MASK, struct.pack("!I", F_GSO)),
+        attribute(CFG_FLAGS, struct.pack("!I", F_GSO)),
+    )
+    return message(MSG_CONFIG, queue, b"".join(attributes), NLM_F_ACK)
+
+
+def accept_request(queue: int, packet: int) -> bytes:
+    """Return the request that accepts the packet with this ID and all earlier ones, in order."""
+    return message(MSG_VERDICT_BATCH, queue, attribute(VERDICT_HDR, struct.pack("!II", NF_ACCEPT, packet)))
+
+
+def packet_id(notice: bytes) -> int | None:
+    """Return the ID of the packet that a message of the kernel announces; None for other messages."""
+    if HEADER.unpack_from(notice)[1] != MSG_PACKET:
+        return None
+    offset = HEADER.size + QUEUE_HEADER.size
+    while offset < len(notice):
+        length, kind = ATTRIBUTE.unpack_from(notice, offset)
+        if kind == PACKET_HDR:
+            return int(struct.unpack_from("!I", notice, offset + ATTRIBUTE.size)[0])
+        offset += length + -length % 4
+    return None
+
+
+class PacketQueue:
+    """The connection to a queue. Opening it needs CAP_NET_ADMIN, and raises OSError if the kernel refuses."""
+
+    def __init__(self, number: int) -> None:
+        self.number = number
+        self.link = socket.socket(socket.AF_NETLINK, socket.SOCK_RAW, NETLINK_NETFILTER)
+        self.link.setsockopt(SOL_NETLINK, NETLINK_NO_ENOBUFS, 1)  # a full buffer loses packets, and is no error
+        try:
+            self.link.setsockopt(socket.SOL_SOCKET, SO_RCVBUFFORCE, BUFFER_BYTES)
+        except PermissionError:  # in a user namespace, net.core.rmem_max is the limit
+            self.link.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, BUFFER_BYTES)
+        self.link.send(bind_request(number))
+        answer = self.link.recv(NOTICE_BYTES)  # a packet may be announced first; the next verdict includes it
+        if HEADER.unpack_from(answer)[1] == NLMSG_ERROR and (
+            code := -struct.unpack_from("=i", answer, HEADER.size)[0]
+        ):
+            raise OSError(code, os.strerror(code))
+        self.link.setblocking(False)
+
+    def newest(self, seconds: float | None) -> int | None:
+        """Wait for new packets, and return the ID of the last one; None if there is none within the time."""
+        if not select.select([self.link], [], [], seconds)[0]:
+            return None
+        notices = []
+        try:
+            for _ in range(NOTICES_AT_ONCE):
+                notices.append(self.link.recv(NOTICE_BYTES))
+        except BlockingIOError:
+            pass
+        return next((packet for packet in map(packet_id, reversed(notices)) if packet is not None), None)
+
+    def accept_up_to(self, packet: int) -> None:
+        """Let the packet with this ID and all earlier ones continue."""
+        self.link.send(accept_request(self.number, packet))

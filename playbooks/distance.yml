@@ -1,0 +1,7 @@
+---
+- name: Delay packets between sites
+  hosts: distance
+  gather_facts: false
+  become: true
+  roles:
+    - distance

@@ -1,0 +1,19 @@
+---
+argument_specs:
+  main:
+    short_description: Delay and lose packets between the sites of a lab
+    options:
+      distance_round_trip_ms:
+        type: int
+        description: Time that is added to a round trip, in milliseconds. This node adds half of it.
+      distance_loss_percent:
+        type: float
+        description: Percentage of the packets from other sites that are dropped.
+      distance_remote_addresses:
+        type: list
+        elements: str
+        description: IPv4 addresses of the nodes and virtual IPs at other sites.
+      distance_moving_addresses:
+        type: list
+        elements: str
+        description: Virtual IPs that can be at this site or at another one. Their holder delays the packets that they send.

@@ -1,0 +1,4 @@
+---
+- name: Install iptables
+  cluster.core.packages:
+    name: "{{ __distance_packages }}"

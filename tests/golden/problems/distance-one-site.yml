@@ -1,0 +1,7 @@
+name: shop
+provider: podman
+lab:
+  distance: {round_trip: 20ms}
+nodes:
+  a: {site: east}
+  b: {}

@@ -1,0 +1,17 @@
+"""Archives for the container engine."""
+
+import io
+import tarfile
+
+from cluster_cli.lab.archive import archive
+
+
+def test_an_archive_has_files_and_links_but_no_directories() -> None:
+    """An entry for a directory would change the mode of the node's directory."""
+    text = archive({"/var/lib/rules": "drop\n"}, {"/etc/link": "/var/lib/rules"})
+    with tarfile.open(fileobj=io.BytesIO(text.encode())) as tar:
+        file, link = tar.getmembers()
+        content = tar.extractfile(file)
+        assert content
+        assert (file.name, file.uid, file.mode, content.read()) == ("var/lib/rules", 0, 0o644, b"drop\n")
+        assert (link.name, link.issym(), link.linkname) == ("etc/link", True, "/var/lib/rules")
