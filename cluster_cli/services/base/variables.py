@@ -14,6 +14,10 @@ from cluster_cli.topology.cache import cached_per_topology
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.names import domain, host_entries, short_names
 
+# TCP doubles its pause after each lost packet, and four losses in a row then look like a dead node to Galera. One
+# node with a bad link could dissolve the whole group. With this setting, the first six pauses do not grow.
+STEADY_RETRANSMISSION = {"net.ipv4.tcp_thin_linear_timeouts": 1}
+
 
 def base_vars(topology: Topology, access: Access, name: str, roles: Sequence[Role]) -> dict[str, Any]:
     """Return the variables of role base. `roles` are the other roles of the node."""
@@ -66,7 +70,9 @@ def sysctl(topology: Topology, name: str) -> dict[str, int | str]:
         if balancer
         for address in frontend_addresses(topology, balancer[1], name, frontend)
     }
-    return {f"net.ipv{version}.ip_nonlocal_bind": 1 for version in sorted(versions)} | dict(topology.system.sysctl)
+    listening = {f"net.ipv{version}.ip_nonlocal_bind": 1 for version in sorted(versions)}
+    in_galera = any(each.mode == "galera" and name in each.voters for each in topology.databases.values())
+    return {**listening, **(STEADY_RETRANSMISSION if in_galera else {}), **topology.system.sysctl}
 
 
 def allowed_units(topology: Topology, roles: Sequence[Role]) -> list[str]:
