@@ -1,7 +1,7 @@
 """The targets of `cluster drill`, which injects faults into redundant services and measures the effect."""
 
-from collections.abc import Sized
-from dataclasses import dataclass
+from collections.abc import Mapping, Sized
+from dataclasses import dataclass, field
 
 from cluster_cli.contract.members import Document, Members
 
@@ -24,16 +24,18 @@ class DrillTarget:
     Attributes:
         name: The name in the format "KIND/NAME", for example "database/main".
         members: The service's groups of nodes. Faults are injected into the nodes of the first group.
-        unit: The systemd unit of the service's server.
+        unit: The systemd unit of the service's server; empty if it has none.
         port: The port of the server; 0 if it has none.
         needs_force: Why the service does not tolerate the failure of a node, so that its drills need `--force`;
             empty if the service tolerates it.
+        not_survived: The names of single faults that the service does not tolerate, each with the reason.
         only_process: Whether to omit the faults that affect a whole node, because another target covers them.
         clients_wait: Whether the service tolerates the failure of all its nodes, because its clients queue their
             data until a node is back.
         data: The directory with the service's data; empty if it writes none.
         configuration: The configuration file, which a drill can corrupt; empty if there is none.
         certificate: The name of the certificate that clients verify; empty if there is none.
+        job: The systemd unit of a job that a drill can start and kill, such as a backup; empty if there is none.
     """
 
     name: str
@@ -41,11 +43,13 @@ class DrillTarget:
     unit: str
     port: int
     needs_force: str = ""
+    not_survived: Mapping[str, str] = field(default_factory=dict, hash=False)
     only_process: bool = False
     clients_wait: bool = False
     data: str = ""
     configuration: str = ""
     certificate: str = ""
+    job: str = ""
 
     @property
     def nodes(self) -> tuple[str, ...]:

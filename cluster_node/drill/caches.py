@@ -64,13 +64,18 @@ class CacheWriters:
         passwords: The passwords to try for that account.
         root_certificate: The certificate to trust, as PEM text.
         replicas: The number of replicas that must confirm a write.
+        expiry: The seconds after which a key expires; optional.
+
+    Each cache gets `writers` writers, which wait for `pause` seconds between two writes.
     """
 
-    def __init__(self, caches: Sequence[Mapping[str, Any]], report: Report) -> None:
-        self.caches, self.report, self.over = caches, report, threading.Event()
+    def __init__(
+        self, caches: Sequence[Mapping[str, Any]], report: Report, writers: int = WRITERS, pause: float = PAUSE
+    ) -> None:
+        self.caches, self.report, self.pause, self.over = caches, report, pause, threading.Event()
         self.run = secrets.token_hex(4)
         self.written: dict[str, list[int]] = {cache["name"]: [] for cache in caches}
-        pairs = itertools.product(caches, range(WRITERS))
+        pairs = itertools.product(caches, range(writers))
         self.threads = [threading.Thread(target=self._write_keys, args=pair, daemon=True) for pair in pairs]
 
     def __enter__(self) -> "CacheWriters":
@@ -85,15 +90,19 @@ class CacheWriters:
     def __exit__(
         self, kind: type[BaseException] | None, error: BaseException | None, trace: TracebackType | None
     ) -> None:
-        self.over.set()
-        for thread in self.threads:
-            thread.join(3 * SECONDS)
+        self.stop()
         unread = [cache["name"] for cache in self.caches if not self._check(cache)]
         self.folder.cleanup()
         if unread:
             raise RefusedError(
                 f"{', '.join(unread)}: no primary answers, so it is unknown whether writes were lost"
             )
+
+    def stop(self) -> None:
+        """End the writers after their current writes."""
+        self.over.set()
+        for thread in self.threads:
+            thread.join(3 * SECONDS)
 
     def _root_certificate_file(self, cache: Mapping[str, Any]) -> str:
         return os.path.join(self.folder.name, f"{cache['name'].replace(' ', '-')}.pem")
@@ -108,7 +117,7 @@ class CacheWriters:
         while not self.over.is_set():
             try:
                 with self._connect(cache, next(addresses)) as connection:
-                    while not self.over.wait(PAUSE):
+                    while not self.over.wait(self.pause):
                         self._write(cache, connection, next(numbers))
             except EndedError:
                 continue
@@ -120,7 +129,7 @@ class CacheWriters:
         """Write a key. The result is UNKNOWN if there is no answer, or if too few replicas confirm the write."""
         replicas = cache["replicas"]
         try:
-            connection.call("SET", key(number, self.run), "written", "EX", EXPIRY_SECONDS)
+            connection.call("SET", key(number, self.run), "written", "EX", cache.get("expiry", EXPIRY_SECONDS))
             confirmed = not replicas or connection.call("WAIT", replicas, int(SECONDS * 500)) >= replicas
         except OSError as error:  # does not catch AnswerError, after which the key was certainly not written
             self.report(cache["name"], UNKNOWN, number, str(error))

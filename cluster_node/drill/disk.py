@@ -8,6 +8,7 @@ import tempfile
 from collections.abc import Mapping
 from typing import IO, Any
 
+from cluster_node.base.commands import run
 from cluster_node.base.errors import RefusedError
 
 BLOCK = 16 << 20
@@ -17,9 +18,9 @@ SMALLEST = 4096
 def fill(request: Mapping[str, Any]) -> "IO[bytes]":
     """Fill the disk that holds the directory request["path"], and return the filler file, which must stay open.
 
-    In a lab, raises RefusedError if that disk belongs to the machine that hosts the containers.
+    In a lab, raises RefusedError unless it is a tmpfs: all other disks belong to the host of the containers.
     """
-    if request["lab"] and os.stat(request["path"]).st_dev == os.stat("/").st_dev:
+    if request["lab"] and run("stat", "--file-system", "--format=%T", request["path"]).strip() != "tmpfs":
         raise RefusedError(f"{request['path']} is on the disk of the machine that runs the lab")
     file = tempfile.TemporaryFile(dir=request["path"], buffering=0)  # noqa: SIM115  # open as long as the fault
     size = BLOCK

@@ -16,12 +16,13 @@ from typing import Any
 
 from cluster_node.base.commands import run, systemctl
 from cluster_node.base.errors import RefusedError
-from cluster_node.drill import disk, files, machine, packets
+from cluster_node.drill import delay, disk, files, machine, packets
 
 FOLDER = "/run/cluster-drill"
 REQUEST = f"{FOLDER}/request.json"
 BEGUN = f"{FOLDER}/begun"  # holds the start time of the fault; the control machine waits for this file
 REFUSED = "refused: "  # prefix of the error message if the fault is not possible on this node
+JOB_SECONDS = 1.0  # how long a job works before it is killed
 Request = Mapping[str, Any]
 
 
@@ -49,6 +50,16 @@ def start(request: Request) -> None:
     run("systemctl", "start", "--no-block", *request["units"])
 
 
+def interrupt(request: Request) -> None:
+    """Start a job, and kill it while it works. Raises RefusedError if it is already running."""
+    [job] = request["units"]
+    if systemctl("show", "--property=ActiveState", "--value", job).stdout.strip() == "activating":
+        raise RefusedError(f"{job} is running, and a drill does not end it")
+    run("systemctl", "start", "--no-block", job)
+    time.sleep(JOB_SECONDS)
+    run("systemctl", "kill", "--signal=KILL", job)
+
+
 def resume(request: Request) -> None:
     """Resume frozen processes. Each unit is signalled separately, because that fails for one that has ended."""
     for unit in request["units"]:
@@ -58,10 +69,11 @@ def resume(request: Request) -> None:
 FAULTS = {
     "freeze": Fault(signal("STOP"), resume),
     "kill": Fault(signal("KILL"), start),
+    "interrupt": Fault(interrupt, start),
     "stop": Fault(stop, start),
     "cut": Fault(packets.cut, packets.remove_tables),
     "lose": Fault(packets.lose, packets.remove_tables),
-    "delay": Fault(packets.delay, packets.remove_delay),
+    "delay": Fault(delay.begin, delay.end),
     "fill": Fault(disk.fill, disk.check_emptied),
     "replace": Fault(files.replace, files.put_back),
     "power": Fault(machine.cut_power, machine.stay_on),

@@ -1,4 +1,4 @@
-"""Faults of the network: lost, dropped and late packets. The control machine can always log in."""
+"""Faults of the network: lost and dropped packets. The control machine can always log in."""
 
 from collections.abc import Mapping
 from contextlib import suppress
@@ -10,7 +10,6 @@ from cluster_node.base.errors import RefusedError
 TABLE = "cluster_drill"
 BEFORE_ALL = -300  # priority of the chains: before connection tracking and the firewall
 HOOKS = {"input": "saddr", "output": "daddr"}  # maps each hook to the field with the peer's address
-NETEM = "netem"
 ARP = """table arp {table} {{
  chain input {{
   type filter hook input priority 0;
@@ -40,9 +39,10 @@ def cut(request: Mapping[str, Any]) -> None:
         hooks: The directions to cut: `input`, `output` or both.
         from: If given, drop only packets exchanged with these addresses.
         port: If given, drop only packets of this local TCP port.
+        protocol: If given, drop only packets with this IP protocol number.
     """
     apply(request, "drop")
-    if not {"from", "port"} & set(request) and family(request["own"]) == "ip":
+    if not {"from", "port", "protocol"} & set(request) and family(request["own"]) == "ip":
         run("nft", "-f", "-", stdin=ARP.format(table=TABLE, own=request["own"]))
         with suppress(RefusedError):  # Linux before 5.16 has no such hook
             known = {"table": TABLE, "own": request["own"], "links": ", ".join(links())}
@@ -68,7 +68,9 @@ def rules(request: Mapping[str, Any], verdict: str) -> list[str]:
         lines.append(f"  {'iif' if hook == 'input' else 'oif'} lo accept")
         lines += [f"  {login}" for login in logins(request, hook)]
         port = f"tcp {'dport' if hook == 'input' else 'sport'} {request['port']} " if "port" in request else ""
-        if "from" in request:
+        if "protocol" in request:
+            lines.append(f"  meta l4proto {int(request['protocol'])} {verdict}")
+        elif "from" in request:
             lines += [f"  {family(address)} {side} {address} {port}{verdict}" for address in request["from"]]
         else:
             lines.append(f"  {port}{verdict}")
@@ -96,27 +98,7 @@ def remove_tables(_request: Mapping[str, Any]) -> None:
             run("nft", "delete", "table", kind, TABLE)
 
 
-def delay(request: Mapping[str, Any]) -> None:
-    """Delay all packets that the node sends by request["milliseconds"].
-
-    Raises RefusedError if the kernel cannot do it.
-    """
-    for link in links():
-        try:
-            late = (f"{request['milliseconds']}ms", f"{request['milliseconds'] // 4}ms")
-            run("tc", "qdisc", "add", "dev", link, "root", NETEM, "delay", *late)
-        except (OSError, RefusedError) as error:
-            raise RefusedError(f"the kernel of this node cannot delay packets ({error})") from None
-
-
 def links() -> list[str]:
     """Return the interfaces with an address."""
     rows = output("ip", "-o", "-4", "address", "show").splitlines()
     return sorted({row.split()[1] for row in rows} - {"lo"})
-
-
-def remove_delay(_request: Mapping[str, Any]) -> None:
-    """Remove the delay."""
-    for link in links():
-        if NETEM in output("tc", "qdisc", "show", "dev", link):
-            run("tc", "qdisc", "del", "dev", link, "root")

@@ -20,7 +20,8 @@ class WebClients:
     """Clients that run in a thread until the end of the block.
 
     Each client is described by the keys `name`, `scheme` (http, https, tcp or tls), `address`, `port`, `host`
-    (the host name to request) and `root_certificate` (an additional certificate to trust).
+    (the host name to request) and `root_certificate` (an additional certificate to trust). The optional key
+    `every` has other seconds between two requests.
     """
 
     def __init__(self, clients: Sequence[Mapping[str, Any]], report: Report) -> None:
@@ -52,7 +53,7 @@ class WebClients:
             task = asyncio.create_task(self._try(client, trust))
             waiting.add(task)  # the loop itself keeps no reference
             task.add_done_callback(waiting.discard)
-            await asyncio.sleep(EVERY)
+            await asyncio.sleep(client.get("every", EVERY))
 
     async def _try(self, client: Mapping[str, Any], trust: "ssl.SSLContext | None") -> None:
         try:

@@ -48,7 +48,8 @@ def _drills(topology: Topology) -> Iterator[Drill]:
     targets = [target for service in SERVICES for target in service.drills(topology)]
     for target in targets:
         for fault in FAULTS:
-            if fault.applies(target) and (fault.only_this_service or not target.only_process):
+            fits = fault.nodes <= len(target.nodes) and (fault.only_this_service or not target.only_process)
+            if fits and fault.applies(target):
                 impossible = fault.not_in_lab if topology.is_lab else ""
                 yield Drill(target, fault, impossible, needs_force(target, fault, targets))
 
@@ -58,7 +59,7 @@ def needs_force(target: DrillTarget, fault: Fault, targets: Sequence[DrillTarget
 
     It does if the fault is harmful in itself, or if a service on the affected nodes would not survive it.
     """
-    if reason := fault.needs_force or too_many(target, fault.nodes):
+    if reason := fault.needs_force or too_many(target, fault.nodes) or target.not_survived.get(fault.name, ""):
         return reason
     for other in () if fault.only_this_service else targets:
         common = len(set(other.nodes) & set(target.nodes))

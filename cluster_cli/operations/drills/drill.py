@@ -12,6 +12,7 @@ from cluster_cli.operations.drills.cause import Settings, cause
 from cluster_cli.operations.drills.clients import Clients
 from cluster_cli.operations.drills.database_clients import database_clients, rows_on_nodes
 from cluster_cli.operations.drills.guard import Guard, sentence
+from cluster_cli.operations.drills.job import job_problems
 from cluster_cli.operations.drills.judge import Observed, judged
 from cluster_cli.operations.drills.log_clients import log_clients, records_on_receivers
 from cluster_cli.operations.drills.node_fault import FaultError, ImpossibleError
@@ -70,12 +71,13 @@ def observe(run: Run, drill: Drill, guard: Guard, settings: Settings) -> Observe
             nodes, began, ended = cause(run, drill, guard, settings)
             text = f"the fault has ended after {ended - began:.0f} s; waiting until the cluster is healthy"
             run.emit(Step(drill.name, text, keep=True))
+            failed = list(job_problems(workspace.host(nodes[0]), drill))
             healthy, problems = repaired(run, drill.name)
-        rows = records_on_receivers(workspace, drill.target, records)
+        rows = records_on_receivers(workspace, records)
         clients.include(records)
         rows |= {each["name"]: rows_on_nodes(workspace, each["name"], clients) for each in databases}
         rows |= {each["name"]: [clients.kept(each["name"])] for each in caches}
-    problems += guard.new_failures()
+    problems += [*failed, *guard.new_failures()]
     seen = list(changes(watch.samples, began))
     return Observed(nodes, began, ended, healthy, problems, clients, unmeasured, rows, seen)
 

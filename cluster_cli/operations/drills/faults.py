@@ -12,6 +12,8 @@ from cluster_cli.render.workspace import Workspace
 Request = Mapping[str, Any]
 KEEP_RUNNING = ("ssh", "cluster-firewall")  # the control machine must reach a frozen node
 NO_POWER = "power"  # in a lab, the container engine causes this fault
+JOB_KILLED = "backup-killed"
+VRRP = 112  # its IP protocol number (RFC 5798)
 LOST_PERCENT, DELAY = 20, 100  # share of lost packets, and delay in milliseconds
 # --no-block, because a database server could wait for its group longer than the fault lasts
 RESTART = ["systemctl", "restart", "--no-block"]
@@ -66,9 +68,16 @@ def units(victim: Victim) -> list[str]:
     return [unit for unit in victim.host.units if unit not in KEEP_RUNNING]
 
 
-def on_unit(fault: str) -> Callable[[Victim], Request]:
-    """Return a function that builds the request for a fault that affects only the service's systemd unit."""
-    return lambda victim: {"fault": fault, "units": [victim.target.unit]}
+def process_fault(name: str, what: str, fault: str, alerts: tuple[str, ...] = ()) -> Fault:
+    """Return a fault that affects only the service's systemd unit. `fault` is its name on the node."""
+    return Fault(
+        name,
+        f"{{unit}} on {{node}} {what}",
+        lambda victim: {"fault": fault, "units": [victim.target.unit]},
+        applies=lambda target: target.unit,
+        only_this_service=True,
+        alerts=alerts,
+    )
 
 
 def one_way(hook: str) -> Callable[[Victim], Request]:
@@ -126,11 +135,23 @@ FAULTS = (
         applies=lambda target: target.port,
         only_this_service=True,
     ),
-    Fault("process-killed", "{unit} on {node} crashes", on_unit("kill"), only_this_service=True),
     Fault(
-        "process-stopped", "{unit} on {node} is stopped", on_unit("stop"), only_this_service=True, alerts=STOPPED
+        "split-brain",
+        "{node} exchanges no VRRP packets, so two nodes hold the address",
+        lambda _: {"fault": "cut", "protocol": VRRP},
+        applies=lambda target: target.unit == "keepalived",
+        only_this_service=True,
     ),
-    Fault("process-frozen", "{unit} on {node} hangs", on_unit("freeze"), only_this_service=True),
+    process_fault("process-killed", "crashes", "kill"),
+    process_fault("process-stopped", "is stopped", "stop", STOPPED),
+    process_fault("process-frozen", "hangs", "freeze"),
+    Fault(
+        JOB_KILLED,
+        "a backup on {node} is killed, and then repeated",
+        lambda victim: {"fault": "interrupt", "units": [victim.target.job]},
+        applies=lambda target: target.job,
+        only_this_service=True,
+    ),
     Fault(
         "configuration-broken",
         "{unit} on {node} is restarted with a broken configuration",

@@ -1,4 +1,4 @@
-"""The test client of log receivers. It runs on a node, because only nodes send their logs."""
+"""The test client of log senders and receivers. It runs on a node, because only nodes send their logs."""
 
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
@@ -10,7 +10,7 @@ from cluster_cli.contract.host import Host
 from cluster_cli.nodes import ssh
 from cluster_cli.operations.drills.clients import Clients
 from cluster_cli.render.workspace import Workspace
-from cluster_cli.services.logs.service import STORE
+from cluster_cli.services.logs.service import STORE, first_sender
 
 ARRIVE_SECONDS = 120.0  # for a sender to notice that a receiver is back, and to send what it has kept
 PREFIX = "records of "  # the start of a client's name
@@ -18,19 +18,20 @@ PREFIX = "records of "  # the start of a client's name
 
 @contextmanager
 def log_clients(workspace: Workspace, target: DrillTarget) -> Iterator[Clients]:
-    """During a drill of log receivers, write log records on an unaffected node. In other drills, do nothing."""
-    senders = [host for host in workspace.inventory.hosts if host.name not in target.nodes]
-    if not target.name.startswith("logs/") or not senders:
+    """During a drill of logs, write log records on a node that is no receiver. In other drills, do nothing."""
+    sender = first_sender(workspace.topology)
+    if not target.name.startswith("logs/") or not sender:
         yield Clients({})
         return
-    client = {"name": PREFIX + senders[0].name, "mark": f"drill-{token_hex(4)}"}
-    with Clients({"log": [client]}, senders[0]) as found:
+    client = {"name": PREFIX + sender, "mark": f"drill-{token_hex(4)}"}
+    with Clients({"log": [client]}, workspace.host(sender)) as found:
         yield found
 
 
-def records_on_receivers(workspace: Workspace, target: DrillTarget, clients: Clients) -> dict[str, list[set[int]]]:
+def records_on_receivers(workspace: Workspace, clients: Clients) -> dict[str, list[set[int]]]:
     """Return the numbers of the records on each receiver by client, after they had time to arrive."""
-    receivers = [workspace.host(node) for node in target.nodes]
+    logs = workspace.topology.logs
+    receivers = [workspace.host(node) for node in (logs.nodes if logs else ())]
     return {each["name"]: arrived(receivers, each["mark"], clients) for each in clients.request.get("log", ())}
 
 

@@ -39,6 +39,7 @@ class Watch:
         self.workspace, hosts = workspace, workspace.inventory.hosts
         self.samples: dict[str, list[Sample]] = {host.name: [] for host in hosts}
         self.over = threading.Event()
+        self.processes: dict[str, subprocess.Popen[str]] = {}
         self.threads = [threading.Thread(target=self._follow, args=(host,), daemon=True) for host in hosts]
 
     def __enter__(self) -> "Watch":
@@ -50,6 +51,8 @@ class Watch:
         self, kind: type[BaseException] | None, error: BaseException | None, trace: TracebackType | None
     ) -> None:
         self.over.set()
+        for process in list(self.processes.values()):
+            process.kill()  # otherwise, each would end only with its next sample
         for thread in self.threads:
             thread.join(END_SECONDS)
 
@@ -62,7 +65,8 @@ class Watch:
             with subprocess.Popen(
                 words, stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL, text=True
             ) as process:
-                for line in process.stdout or ():
+                self.processes[host.name] = process
+                for line in (line for line in process.stdout or () if line.endswith("\n")):
                     at, found = json.loads(line)
                     self.samples[host.name].append(Sample(clock.here(at), found))
                     if self.over.is_set():

@@ -9,6 +9,7 @@ from cluster_cli.contract.service import Cluster, Role, Service
 from cluster_cli.services.backup import own_files, rules, store_rules
 from cluster_cli.services.backup.alerts import alerts
 from cluster_cli.services.backup.certificates import certificates
+from cluster_cli.services.backup.drills import drills
 from cluster_cli.services.backup.listeners import listeners
 from cluster_cli.services.backup.status import STATUS
 from cluster_cli.services.backup.variables import backup_files_vars, backup_source_vars, backup_vars
@@ -72,5 +73,6 @@ BACKUP = Service(
         ),
     ),
     alerts=alerts,
+    drills=drills,
     status=(STATUS, own_files.STATUS),
 )

@@ -11,6 +11,7 @@ from cluster_cli.topology.model import Topology
 
 FILES = {"haproxy": "/etc/haproxy/haproxy.cfg", "nginx": "/etc/nginx/nginx.conf"}
 KEEPALIVED = "/etc/keepalived/keepalived.conf"
+UNNOTICED = "keepalived checks the load balancer on the node itself, so the virtual IP would not move"
 
 
 def drills(topology: Topology) -> Iterator[DrillTarget]:
@@ -23,6 +24,7 @@ def drills(topology: Topology) -> Iterator[DrillTarget]:
             balancer.engine,
             next((frontend.bind for frontend in balancer.frontends.values()), balancer.stats.port),
             needs_force=needs_force(balancer),
+            not_survived={"port-blocked": UNNOTICED},
             configuration=FILES[balancer.engine],
             certificate=certificate(name, balancer),
         )

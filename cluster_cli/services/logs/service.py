@@ -45,8 +45,13 @@ def members(topology: Topology) -> Iterator[Members]:
         yield Members("logs", "receivers", nodes, needed=0, lost=lost)
 
 
+def first_sender(topology: Topology) -> str:
+    """Return the first node that sends logs and receives none; empty if there is no such node."""
+    return next((name for name in topology.nodes if topology.logs and name not in topology.logs.nodes), "")
+
+
 def drills(topology: Topology) -> Iterator[DrillTarget]:
-    """Yield the receivers."""
+    """Yield the receivers, and the sender on the node on which the test client writes its records."""
     for receivers in members(topology):
         yield DrillTarget(
             "logs/receivers",
@@ -58,6 +63,9 @@ def drills(topology: Topology) -> Iterator[DrillTarget]:
             configuration=CONFIGURATION,
             certificate=CERTIFICATE,
         )
+    if node := first_sender(topology):
+        senders = Members("logs", "sender", (node,), needed=0)
+        yield DrillTarget("logs/sender", (senders,), SENDER, port=0, only_process=True, clients_wait=True)
 
 
 LOGS = Service(

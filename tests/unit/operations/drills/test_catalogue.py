@@ -44,7 +44,23 @@ def test_each_service_has_its_drills() -> None:
 def test_keepalived_has_only_the_faults_of_its_process() -> None:
     """Otherwise, `--all` would cause each fault of a load balancer twice."""
     own = {drill.fault.name for drill in known() if drill.target.name == "virtual-ips/edge"}
-    assert own == {"process-killed", "process-stopped", "process-frozen", "configuration-broken"}
+    assert own == {"process-killed", "process-stopped", "process-frozen", "configuration-broken", "split-brain"}
+
+
+def test_a_blocked_port_of_a_load_balancer_needs_force() -> None:
+    found = {drill.name: drill.needs_force for drill in known()}
+    assert "would not move" in found["load-balancer/edge/port-blocked"]
+    assert found["database/main/port-blocked"] == found["web/shop/port-blocked"] == ""
+
+
+def test_backups_and_log_senders_have_drills() -> None:
+    text = TOPOLOGY.replace("c: {}}", "c: {}, bak: {}}") + "logs: {nodes: [lb1]}\nbackup: {nodes: [bak]}"
+    found = {drill.name: drill for drill in known(text)}
+    assert found["logs/sender/process-killed"].target.nodes == ("lb2",)
+    assert found["backup/main/backup-killed"].usual
+    assert found["backup/main/node-killed"].usual
+    absent = {"logs/sender/node-killed", "backup/main/process-killed", "backup/main/two-nodes-killed"}
+    assert not absent & set(found)
 
 
 def test_all_log_receivers_can_fail() -> None:

@@ -1,0 +1,16 @@
+"""The backups of databases as targets of `cluster drill`."""
+
+from collections.abc import Iterator
+
+from cluster_cli.contract.drills import DrillTarget
+from cluster_cli.contract.members import Members
+from cluster_cli.topology.database_copies import backed_up, backup_nodes_of
+from cluster_cli.topology.model import Topology
+
+
+def drills(topology: Topology) -> Iterator[DrillTarget]:
+    """Yield the backup nodes of each database. No client needs them, so all of them can fail."""
+    for name in backed_up(topology):
+        group = Members("backup", name, tuple(backup_nodes_of(topology, name)), needed=0)
+        job = f"cluster-backup@incremental:{name}.service"
+        yield DrillTarget(f"backup/{name}", (group,), unit="", port=0, clients_wait=True, job=job)

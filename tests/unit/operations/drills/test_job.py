@@ -1,0 +1,23 @@
+"""A killed backup must succeed when it is repeated."""
+
+from types import SimpleNamespace
+from typing import Any
+
+import pytest
+
+from cluster_cli.operations.drills import job
+
+HOST: Any = SimpleNamespace(name="bak")
+DRILL: Any = SimpleNamespace(fault=SimpleNamespace(name="backup-killed"), target=SimpleNamespace(job="backup"))
+WAITING, RUNNING = "ActiveState=failed\nJob=7", "ActiveState=activating\nJob=7"
+
+
+@pytest.mark.parametrize(
+    ("last", "problem"),
+    [("ActiveState=inactive\nJob=", ""), ("ActiveState=failed\nJob=", "failed when"), (RUNNING, "did not end")],
+)
+def test_the_end_of_the_repeated_job_decides(last: str, problem: str, monkeypatch: pytest.MonkeyPatch) -> None:
+    states = iter([WAITING, "", RUNNING, last])  # the empty answer is from an unreachable node
+    monkeypatch.setattr(job, "attempts", lambda *_, **__: range(4))
+    monkeypatch.setattr(job.ssh, "run", lambda *_: SimpleNamespace(out=next(states)))
+    assert [problem in text for text in job.job_problems(HOST, DRILL)] == ([True] if problem else [])
