@@ -8,6 +8,7 @@ from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cluster.core.plugins.module_utils import (
     firewall_rollback,
     ledger,
+    open_connections,
     rollback_timer,
     text_files,
 )
@@ -214,6 +215,7 @@ def load(module):
             words = (err or out).strip()
             module.fail_json(msg=f"{RULES} was not replaced, because nft rejected the new rules: {words}")
         ledger.add("tables", [" ".join(firewall_rollback.TABLE)])
+        is_first = not firewall_rollback.loaded_table(module)
         token = firewall_rollback.start(module, module.params["rollback"])
         rc, out, err = module.run_command(["nft", "-f", DRAFT])
         if rc != 0:
@@ -221,6 +223,8 @@ def load(module):
             module.fail_json(
                 msg=f"cannot load the new rules, so the previous ones stay in effect: {(err or out).strip()}"
             )
+        if is_first:
+            open_connections.track(module)
     return {"token": token, "caller": client_connection()}
 
 
