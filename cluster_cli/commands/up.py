@@ -63,6 +63,12 @@ if TYPE_CHECKING:
     "lab nodes that cannot be started again.",
 )
 @click.option(
+    "--start-empty",
+    multiple=True,
+    metavar="DATABASE",
+    help="Let this database start empty on new machines, although its previous machines have data.",
+)
+@click.option(
     "-y",
     "--yes",
     is_flag=True,
@@ -83,6 +89,7 @@ def command(
     replace_services: bool,
     verifying: bool,
     remove_nodes: bool,
+    start_empty: tuple[str, ...],
     yes: bool,
     full: bool,
     plain: bool,
@@ -123,6 +130,7 @@ def command(
     from cluster_cli.commands.apply import Request, apply
     from cluster_cli.commands.show.removed_nodes import nodes_to_remove
     from cluster_cli.commands.show.run import show_outcome
+    from cluster_cli.operations.existing import data_machines
     from cluster_cli.operations.existing.consent import Consent
     from cluster_cli.render.workspace import Workspace, short_path
     from cluster_cli.runs.outcome import write_report
@@ -148,6 +156,7 @@ def command(
     workspace = Workspace.open(cluster)
     for name in nodes:
         workspace.host(name)
+    data_machines.forget(workspace, start_empty)
     whole = not (nodes or only)
     agreed = remove_nodes or (yes and whole)  # runs on a part of the cluster never remove nodes
     to_remove = nodes_to_remove(
@@ -187,6 +196,7 @@ def rebuild_cluster(
 
     from cluster_cli.commands.show.run import show_outcome
     from cluster_cli.operations.backups import rebuild, recovery_sheet, s3
+    from cluster_cli.operations.existing import data_machines
     from cluster_cli.operations.up import CONTACT, VERIFY, planned, up, verify_run
     from cluster_cli.render.stages import stages_for
     from cluster_cli.runs.outcome import write_report
@@ -210,6 +220,7 @@ def rebuild_cluster(
         access = accesses.get(store) or s3.typed_credentials(store, ask("access key id"), ask("secret access key"))
     rebuilt = rebuild.restore_description(cluster, store, keys, access)
     workspace = rebuilt.workspace
+    data_machines.forget(workspace, workspace.topology.databases)  # their data comes from the repository
     click.echo(
         f"topology, secrets and certificate authorities of {workspace.topology.name} are in {cluster}", err=True
     )

@@ -9,6 +9,7 @@ from cluster_cli.lab.workspace_lab import start_nodes
 from cluster_cli.nodes import contact
 from cluster_cli.operations.acme_certificates import order_due
 from cluster_cli.operations.backups import copies, own_files
+from cluster_cli.operations.existing import data_machines
 from cluster_cli.operations.existing.consent import Consent, remember, require
 from cluster_cli.operations.existing.inspection import STAGE as EXISTING
 from cluster_cli.operations.existing.inspection import inspect
@@ -107,6 +108,8 @@ def up(
     outcome.converged = apply(run, work, stages, reachable, debug=debug)
     if outcome.converged.stopped:
         return outcome
+    if "database" in {stage.name for stage in stages} - {task.stage for task in outcome.converged.failures}:
+        data_machines.remember(workspace, reachable)
     if "load_balancer" in {stage.name for stage in stages} and order_due(run):
         outcome.converged = bring_certificates(run, outcome.converged, reachable)
         if outcome.converged.stopped:

@@ -12,7 +12,7 @@ from cluster_cli.base.events import Step
 from cluster_cli.base.outcome import Outcome
 from cluster_cli.contract.host import Host
 from cluster_cli.nodes import sessions, ssh
-from cluster_cli.operations.existing import databases, releases, services
+from cluster_cli.operations.existing import data_machines, databases, releases, services
 from cluster_cli.operations.removed_nodes import ask_removed
 from cluster_cli.render.workspace import Workspace
 from cluster_cli.runs.node_state import work
@@ -86,11 +86,13 @@ def inspect(run: Run, nodes: Sequence[str], stages: Collection[str]) -> Inspecti
 
 
 def check_databases(workspace: Workspace, answers: Mapping[str, Any]) -> tuple[databases.Begin, ...]:
-    """Return the databases that start with existing data. Also consider lab nodes that are not in the topology."""
+    """Return the databases that start with existing data. Also consider nodes that are not in the topology."""
     removed = ask_removed(workspace, source("databases"))
     found = {node: json.loads(text) for node, text in removed.items() if text}
     unread = [node for node, text in removed.items() if not text]
-    return tuple(databases.check_databases(workspace.topology, {**answers, **found}, unread))
+    begins = databases.check_databases(workspace.topology, {**answers, **found}, unread)
+    data_machines.check(workspace, answers)
+    return tuple(begins)
 
 
 def ask(run: Run, nodes: Sequence[str], questions: Sequence[str]) -> dict[str, dict[str, Any]]:

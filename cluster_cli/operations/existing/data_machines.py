@@ -1,0 +1,86 @@
+"""Record on the control machine which existing machines have the data of each database.
+
+A machine that is deleted from the topology is no longer contacted, so only this record shows that it has data.
+"""
+
+import json
+from collections.abc import Collection, Mapping
+from typing import Any
+
+from cluster_cli.base.errors import ClusterError, Exit
+from cluster_cli.base.files import write_private
+from cluster_cli.operations.existing.data_directory import Data
+from cluster_cli.operations.existing.databases import phrase
+from cluster_cli.render.workspace import Workspace
+from cluster_cli.topology.problems import did_you_mean
+
+FILE = "data-machines.json"
+
+
+def check(workspace: Workspace, answers: Mapping[str, Mapping[str, Any]]) -> None:
+    """Record the nodes that have data. Raises ClusterError if a database would leave all of its data behind.
+
+    Args:
+        answers: The output of on_node/databases.py by node.
+    """
+    data = {node: Data(**answer) for node, answer in answers.items()}
+    inspected = {address(workspace, node) for node in data}
+    record = stored(workspace)
+    for name, database in workspace.topology.databases.items():
+        if any(node not in data or data[node].joined or data[node].foreign for node in database.nodes):
+            continue
+        if left := {node: at for node, at in record.get(name, {}).items() if at not in inspected}:
+            raise left_behind(name, left)
+    remember(workspace, [node for node, content in data.items() if content.joined])
+
+
+def left_behind(name: str, left: Mapping[str, str]) -> ClusterError:
+    """Return the error for a database whose data is on other machines. `left` has their addresses by node."""
+    machines = [f"{node} ({at})" for node, at in left.items()]
+    return ClusterError(
+        f"database {name} would start empty, because none of its nodes has data",
+        where=f"databases.{name}.nodes in the topology",
+        why=f"its data was last seen on {phrase(machines)}",
+        hint="nothing was changed. Keep these machines in `nodes` of the database until the new nodes have the "
+        f"data. To begin empty instead, for example to restore a backup, run `cluster up --start-empty {name}`",
+    )
+
+
+def remember(workspace: Workspace, nodes: Collection[str]) -> None:
+    """Record that these nodes have the data of their databases. Lab nodes can always be asked instead."""
+    if workspace.topology.is_lab:
+        return
+    record = stored(workspace)
+    for name, database in workspace.topology.databases.items():
+        if found := {node: address(workspace, node) for node in database.nodes if node in nodes}:
+            record[name] = found
+    store(workspace, record)
+
+
+def forget(workspace: Workspace, databases: Collection[str]) -> None:
+    """Let these databases start empty. Raises ClusterError (exit 2) if the topology does not have one of them."""
+    known = workspace.topology.databases
+    for name in databases:
+        if name not in known:
+            raise ClusterError(f'no database "{name}"', hint=did_you_mean(name, list(known)), code=Exit.USAGE)
+    store(workspace, {name: nodes for name, nodes in stored(workspace).items() if name not in databases})
+
+
+def address(workspace: Workspace, node: str) -> str:
+    """Return the address of a node, which identifies its machine; empty for a node that the topology lacks."""
+    found = workspace.topology.nodes.get(node)
+    return str(found.address) if found else ""
+
+
+def stored(workspace: Workspace) -> dict[str, dict[str, str]]:
+    """Return the addresses of the machines with data, by database and node."""
+    try:
+        return dict(json.loads((workspace.paths.state / FILE).read_text()))
+    except (OSError, ValueError):
+        return {}
+
+
+def store(workspace: Workspace, record: Mapping[str, Mapping[str, str]]) -> None:
+    """Write the record if it has changed."""
+    if record != stored(workspace):
+        write_private(workspace.paths.state / FILE, json.dumps(record))

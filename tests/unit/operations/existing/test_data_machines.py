@@ -1,0 +1,63 @@
+"""A database on existing machines does not start empty because all its machines were exchanged."""
+
+from collections.abc import Sequence
+from pathlib import Path
+from typing import Any
+
+import pytest
+
+from cluster_cli.base.errors import ClusterError
+from cluster_cli.base.paths import ClusterPaths
+from cluster_cli.operations.existing import data_machines
+from cluster_cli.operations.existing.inspection import check_databases
+from cluster_cli.render.workspace import Workspace
+from cluster_cli.topology.model import Topology
+
+EMPTY: dict[str, Any] = {"free": 10**11}
+JOINED = EMPTY | {"engine": "mariadb", "joined": True}
+OLD, NEW = ("db1", "db2", "db3"), ("db4", "db5", "db6")
+
+
+def workspace(nodes: Sequence[str], first: int) -> Workspace:
+    """Return a cluster with one database, whose nodes have consecutive addresses."""
+    document = {
+        "name": "shop",
+        "provider": "existing",
+        "network": {"subnet": "10.0.0.0/24"},
+        "nodes": {node: {"address": f"10.0.0.{number}"} for number, node in enumerate(nodes, first)},
+        "databases": {"main": {"nodes": list(nodes)}},
+    }
+    return Workspace(Topology.model_validate(document), ClusterPaths(Path("topology.yml"), "shop"))
+
+
+@pytest.fixture(autouse=True)
+def running_database(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setenv("XDG_STATE_HOME", str(tmp_path))
+    check_databases(workspace(OLD, 1), dict.fromkeys(OLD, JOINED))
+
+
+@pytest.mark.parametrize("nodes", [NEW, OLD], ids=["other names", "only other addresses"])
+def test_new_machines_do_not_start_empty(nodes: Sequence[str]) -> None:
+    for _ in range(2):
+        with pytest.raises(ClusterError, match="would start empty") as caught:
+            check_databases(workspace(nodes, 4), dict.fromkeys(nodes, EMPTY))
+    assert "db1 (10.0.0.1), db2 (10.0.0.2) and db3 (10.0.0.3)" in caught.value.why
+    assert "--start-empty main" in caught.value.hint
+
+
+def test_the_user_can_start_empty() -> None:
+    with pytest.raises(ClusterError, match='no database "mian"'):
+        data_machines.forget(workspace(NEW, 4), ["mian"])
+    data_machines.forget(workspace(NEW, 4), ["main"])
+    assert check_databases(workspace(NEW, 4), dict.fromkeys(NEW, EMPTY)) == ()
+
+
+def test_the_record_follows_the_data() -> None:
+    nodes = ("db3", "db4", "db5")
+    check_databases(workspace(nodes, 3), {"db3": JOINED, "db4": EMPTY, "db5": EMPTY})
+    data_machines.remember(workspace(nodes, 3), nodes)
+    assert list(data_machines.stored(workspace(nodes, 3))["main"]) == list(nodes)
+
+
+def test_reinstalled_machines_have_nothing_to_leave_behind() -> None:
+    assert check_databases(workspace(OLD, 1), dict.fromkeys(OLD, EMPTY)) == ()
