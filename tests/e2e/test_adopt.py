@@ -4,6 +4,7 @@
 """
 
 import json
+import re
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
@@ -107,6 +108,8 @@ def take_over(found: Machines, set_up: SetUp, folder: Path, *options: str) -> No
         print(adopted.out)
         first = cluster("up", office, "--replace-services", *options)
         assert first.code == 0, first
+        if set_up.database:
+            assert_replicated(found, len(clients.good))
     gap = clients.gap(began)
     seen = f"{len(clients.good)} answers, {clients.failed} failures, longest gap {gap:.2f} s"
     print(f"{seen}; the first run took {first.seconds:.0f} s")
@@ -119,9 +122,14 @@ def take_over(found: Machines, set_up: SetUp, folder: Path, *options: str) -> No
         assert rows(found).pop() >= len(clients.good)
 
 
+def assert_replicated(found: Machines, written: int) -> None:
+    """Check that all machines get the rows soon. A replica that lost its connection notices it after a minute."""
+    wait_for("replication", lambda: min(rows(found)) >= written, 10, every=1)
+
+
 def rows(found: Machines) -> set[int]:
     """Return the set of the machines' row counts. It has one element if all machines agree."""
-    count = "mariadb -BNe 'SELECT COUNT(*) FROM shop.orders'"
+    count = "$(command -v mariadb || echo mysql) -BNe 'SELECT COUNT(*) FROM shop.orders'"
     return {int(found.run(name, count).stdout) for name in found.addresses}
 
 
@@ -134,3 +142,23 @@ def test_a_balancer_in_use_is_taken_over(in_use: tuple[Machines, SetUp], tmp_pat
 @pytest.mark.parametrize("in_use", [name for name in SET_UPS if name != "nginx"], indirect=True)
 def test_machines_in_use_are_taken_over(in_use: tuple[Machines, SetUp], tmp_path: Path) -> None:
     take_over(*in_use, tmp_path)
+    if in_use[1].database:
+        hand_over_database(in_use[0], tmp_path / "office")
+
+
+def hand_over_database(found: Machines, office: Path) -> None:
+    """Follow the steps in docs/how-to/adopt.md, and check that all nodes have all rows afterwards."""
+    before = rows(found)
+    for name in list(found.addresses)[1:]:
+        stop = "systemctl stop $(command -v mariadb >/dev/null && echo mariadb || echo mysql)"
+        assert found.run(name, f"{stop} && mv /var/lib/mysql /var/lib/mysql.old").returncode == 0
+    path = office / "topology.yml"
+    text = re.sub(r"^# (databases:|  \w+: \{)", r"\1", path.read_text(), flags=re.MULTILINE)
+    path.write_text(text.partition("\nfirewall:")[0] + "\n")  # it has only the ports of the database
+    done = cluster("up", office, "--replace-services", timeout=1500)
+    assert done.code == 0, done
+    print(f"the database is managed after {done.seconds:.0f} s")
+    assert rows(found) == before
+    assert all(row["writable"] for row in cluster("status", office, "-o", "json").json["databases"].values())
+    again = cluster("up", office, "--no-verify", "-o", "json")
+    assert again.json["changed"] == 0, again

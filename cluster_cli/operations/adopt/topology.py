@@ -31,7 +31,7 @@ class Draft:
 def draft(name: str, machines: Sequence[Machine]) -> Draft:
     """Return the topology of these machines."""
     refuse_equal_names(machines)
-    left = list(other_systems(machines))
+    left = [*other_systems(machines), *databases.not_managed(machines)]
     instances = []
     for machine in machines:
         rows, lines = keepalived.instances(machine.name, machine.configuration["files"]["keepalived"])

@@ -128,6 +128,25 @@ SHOP = """
 mariadb -e "CREATE SCHEMA shop; CREATE TABLE shop.orders (id INT AUTO_INCREMENT PRIMARY KEY, text TEXT);
   GRANT ALL ON shop.* TO shop IDENTIFIED BY 'shop'"
 """
+MYSQL = """
+cat > /etc/mysql/mysql.conf.d/shop.cnf <<'END'
+[mysqld]
+bind-address = 0.0.0.0
+server_id = NUMBER
+gtid_mode = ON
+enforce_gtid_consistency = ON
+END
+systemctl restart mysql
+"""
+MYSQL_SOURCE = """
+mysql -e "CREATE SCHEMA shop; CREATE TABLE shop.orders (id INT AUTO_INCREMENT PRIMARY KEY, text TEXT);
+  CREATE USER shop IDENTIFIED BY 'shop', copy IDENTIFIED BY 'copy';
+  GRANT ALL ON shop.* TO shop; GRANT REPLICATION SLAVE ON *.* TO copy"
+"""
+MYSQL_REPLICA = """
+mysql -e "CHANGE REPLICATION SOURCE TO SOURCE_HOST='NODE1', SOURCE_USER='copy', SOURCE_PASSWORD='copy',
+  SOURCE_SSL=1, SOURCE_AUTO_POSITION=1; START REPLICA"
+"""
 LOCAL_APP = APP.replace("listen 80 default_server", "listen 8080 default_server")
 BOTH = HAPROXY.replace("server app1 APP:80 check", "server one NODE1:8080 check\n    server two NODE2:8080 check")
 BOTH = BOTH.replace("APP:3001", "NODE1:3001")
@@ -196,10 +215,19 @@ TWO = SetUp(
     "SHARED",
     dict.fromkeys(("edge1", "edge2"), ("haproxy", "keepalived", "nginx", "mariadb")),
 )
+MYSQL_PAIR = SetUp(
+    dict.fromkeys(("db1", "db2"), "mysql-server"),
+    {"db1": MYSQL.replace("NUMBER", "1") + MYSQL_SOURCE, "db2": MYSQL.replace("NUMBER", "2") + MYSQL_REPLICA},
+    "NODE1",
+    dict.fromkeys(("db1", "db2"), ("mysql",)),
+    dict.fromkeys(("db1", "db2"), "sid"),
+    database=True,
+)
 SET_UPS = {
     "haproxy and keepalived": PAIR,
     "nginx": BALANCER,
     "a primary with replicas": REPLICATION,
     "Galera": GROUP,
+    "MySQL": MYSQL_PAIR,
     "everything on two machines": TWO,
 }

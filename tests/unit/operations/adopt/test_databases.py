@@ -2,7 +2,7 @@
 
 from typing import Any
 
-from cluster_cli.operations.adopt.databases import described, joining_ports
+from cluster_cli.operations.adopt.databases import described, joining_ports, not_managed
 from cluster_cli.operations.adopt.machines import Machine
 
 NODES = {"10.0.0.1": "db1"}
@@ -18,6 +18,17 @@ def test_a_primary_with_its_replica() -> None:
     text = described([machine("db1", {"shop": 1}), machine("db2", sources=["10.0.0.1"])], NODES)
     assert "#   db1: MariaDB 11.8.2, takes writes; schemas: shop\n" in text
     assert "#   db2: MariaDB 11.8.2, replica of db1\n" in text
+    assert text.endswith("# databases:\n#   db1: {engine: mariadb, mode: replication, nodes: [db1, db2]}\n")
+
+
+def test_servers_without_one_primary_get_no_entry() -> None:
+    both = [machine("db1", sources=["db2"]), machine("db2", sources=["10.0.0.1"]), machine("alone")]
+    assert "# databases:" not in described(both, NODES)
+    assert [row.source.node for row in not_managed([*both, machine("web1", version="")])] == [
+        "db1",
+        "db2",
+        "alone",
+    ]
 
 
 def test_a_galera_cluster() -> None:
