@@ -158,6 +158,7 @@ def test_drills_know_how_many_nodes_may_fail() -> None:
         "load-balancer/edge": (("lb1", "lb2"), 1, "lb1"),
         "virtual-ips/edge": (("lb1", "lb2"), 1, "lb1"),
         "logs/receivers": (("ops",), 1, None),
+        "logs/sender": (("lb1",), 1, None),
     }
 
 
