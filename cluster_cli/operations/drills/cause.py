@@ -82,7 +82,9 @@ def next_node(run: Run, drill: Drill, broken: Sequence[str], settings: Settings)
     Nodes in `broken` are skipped. Raises ImpossibleError if the test clients run on the chosen node.
     """
     others = [node for node in drill.target.nodes if node not in broken]
-    found = drill.target.active(gather(run.workspace.topology, run.workspace.inventory))
+    workspace, group = run.workspace, drill.target.members[0]
+    has_active = group.state or group.addresses
+    found = drill.target.active(gather(workspace.topology, workspace.inventory)) if has_active else None
     node = found if found in others else settings.chance.choice(others)
     refuse_clients(node, settings)
     return node

@@ -27,12 +27,16 @@ BEFORE_SECONDS = 1.0  # how long the clients run before the fault
 # boot.
 LAB_SECONDS, MACHINE_SECONDS = 300.0, 600.0
 STABLE_SECONDS = 4.0
+STATUS_SECONDS = 1.0  # between two queries of all nodes, which compete with their recovery
 
 
-def perform(run: Run, drill: Drill, guard: Guard, settings: Settings) -> Drilled:
-    """Run a drill, and return its result, also if the fault could not be caused."""
+def perform(run: Run, drill: Drill, guard: Guard, settings: Settings, *, is_last: bool = True) -> Drilled:
+    """Run a drill, and return its result, also if the fault could not be caused.
+
+    The last drill of a series verifies the whole cluster. The others verify the nodes that had the fault.
+    """
     try:
-        return judged(run, drill, observe(run, drill, guard, settings))
+        return judged(run, drill, observe(run, drill, guard, settings), whole=is_last)
     except FaultError as error:
         return not_caused(run, drill, guard, error)
 
@@ -101,7 +105,7 @@ def repaired(run: Run, name: str) -> tuple[float, list[str]]:
     """
     seconds, since = LAB_SECONDS if run.workspace.topology.is_lab else MACHINE_SECONDS, 0.0
     problems: list[str] = []
-    for _ in attempts(seconds):
+    for _ in attempts(seconds, every=STATUS_SECONDS):
         document, before = gather(run.workspace.topology, run.workspace.inventory), problems[:1]
         problems = document["problems"] or ["it was healthy for a moment only"]
         if document["problems"] and problems[:1] != before:

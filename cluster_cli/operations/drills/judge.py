@@ -42,8 +42,8 @@ class Observed:
     changes: Sequence[tuple[float, str, str]]
 
 
-def judged(run: Run, drill: Drill, seen: Observed) -> Drilled:
-    """Compare what the clients noticed with the objectives, and verify the cluster."""
+def judged(run: Run, drill: Drill, seen: Observed, *, whole: bool = True) -> Drilled:
+    """Compare what the clients noticed with the objectives, and verify the whole cluster or the affected nodes."""
     began, results, topology = seen.began, seen.clients.results, run.workspace.topology
     failure = seen.clients.failure
     unmeasured = dict.fromkeys(seen.clients.names, failure) if failure else seen.unmeasured
@@ -52,6 +52,7 @@ def judged(run: Run, drill: Drill, seen: Observed) -> Drilled:
     alerts = known_alerts(run, drill, began, seen.ended)
     times = moments(seen.changes, seen.nodes[0], began, seen.ended, found)
     healthy = None if seen.problems else round(seen.healthy - began, 2)
+    checks = failed_checks(run, () if whole else seen.nodes)
     missing = [alerts.missing] if alerts.missing else []
     return Drilled(
         drill=drill.name,
@@ -63,7 +64,7 @@ def judged(run: Run, drill: Drill, seen: Observed) -> Drilled:
         unmeasured=unmeasured,
         changes=[(round(at - began, 2), name, text) for at, name, text in seen.changes],
         alerts=alerts.names,
-        reasons=[*violations(topology.slo, found), *seen.problems, *missing, *failed_checks(run)],
+        reasons=[*violations(topology.slo, found), *seen.problems, *missing, *checks],
         measured=is_measured(topology, drill.target, seen.clients.names, unmeasured),
     )
 
@@ -76,13 +77,15 @@ def known_alerts(run: Run, drill: Drill, began: float, ended: float) -> Noticed:
         return Noticed(missing=f"the alerts are unknown: {sentence(error)}")
 
 
-def failed_checks(run: Run) -> Iterator[str]:
-    """Verify the cluster, and yield each failed check. If the verification cannot run, yield that error."""
+def failed_checks(run: Run, nodes: Sequence[str] = ()) -> Iterator[str]:
+    """Verify these nodes or all, and yield each failed check. If the verification cannot run, yield that error."""
     try:
-        results = verify(run.workspace, run.emit, redact=run.redact).results
+        verified = verify(run.workspace, run.emit, nodes=nodes, redact=run.redact)
     except ClusterError as error:
         yield sentence(error)
         return
-    for check in results:
+    if verified.interrupted:  # pytest has caught the signal, and the next drill would start
+        raise KeyboardInterrupt
+    for check in verified.results:
         if check.outcome == "failed":
             yield f"{check.node or 'the cluster'}: check failed: {check.test}: {check.message}".split("\n")[0]

@@ -24,9 +24,9 @@ def run_all(run: Run, chosen: Sequence[Drill], settings: Settings, *, seed: int)
     """Run the drills until one leaves the cluster broken. Return the document with all results."""
     found: list[Drilled] = []
     with Guard(run.workspace, run.folder.path / LOG) as guard:
-        for drill in chosen:
+        for number, drill in enumerate(chosen, 1):
             with run.stage(drill.name, drill.fault.what.format(node="a node", unit=drill.target.unit)):
-                found.append(perform(run, drill, guard, settings))
+                found.append(perform(run, drill, guard, settings, is_last=number == len(chosen)))
             write(run, found, seed)
             if not found[-1].repaired:
                 break

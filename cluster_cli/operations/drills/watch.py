@@ -33,10 +33,11 @@ class Sample(NamedTuple):
 
 
 class Watch:
-    """Collects samples of all nodes while the `with` block runs. It reconnects to a node that was down."""
+    """Collects samples of the nodes while the `with` block runs. It reconnects to a node that was down."""
 
     def __init__(self, workspace: Workspace) -> None:
-        self.workspace, hosts = workspace, workspace.inventory.hosts
+        self.workspace = workspace
+        hosts = [host for host in workspace.inventory.hosts if has_state(request(workspace, host))]
         self.samples: dict[str, list[Sample]] = {host.name: [] for host in hosts}
         self.over = threading.Event()
         self.processes: dict[str, subprocess.Popen[str]] = {}
@@ -85,6 +86,11 @@ def request(workspace: Workspace, host: Host) -> dict[str, Any]:
         "healthy": GOOD,
         "write_check": f"http://{address}:{DOORBELL}/write" if address else "",
     }
+
+
+def has_state(asked: Mapping[str, Any]) -> bool:
+    """Return whether there is anything to sample on a node, given the result of `request`."""
+    return bool(asked["addresses"] or asked["backends"] or asked["write_check"])
 
 
 def changes(samples: Mapping[str, list[Sample]], since: float) -> Iterator[tuple[float, str, str]]:

@@ -15,7 +15,7 @@ from cluster_cli.topology.model import Topology
 from cluster_cli.topology.names import domain, host_entries, short_names
 
 # TCP doubles its pause after each lost packet, and four losses in a row then look like a dead node to Galera. One
-# node with a bad link could dissolve the whole group. With this setting, the first six pauses do not grow.
+# node with a bad link can dissolve the whole group. This makes it rarer: the first six pauses do not grow.
 STEADY_RETRANSMISSION = {"net.ipv4.tcp_thin_linear_timeouts": 1}
 
 

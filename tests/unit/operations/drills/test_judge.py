@@ -46,7 +46,7 @@ def seen(*unmeasured: str, failure: str = "") -> Observed:
 
 @pytest.fixture(autouse=True)
 def _healthy(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(judge, "failed_checks", lambda _: [])
+    monkeypatch.setattr(judge, "failed_checks", lambda *_: [])
 
 
 def test_the_client_of_the_service_must_be_measured() -> None:
@@ -87,6 +87,14 @@ def test_a_verification_that_cannot_run_is_a_reason(monkeypatch: pytest.MonkeyPa
     assert list(judge.failed_checks(run)) == ["the verification could not be run (no host)"]
 
 
+def test_an_interrupted_verification_ends_the_series(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.undo()
+    monkeypatch.setattr(judge, "verify", lambda *_, **__: SimpleNamespace(results=[], interrupted=True))
+    run: Any = SimpleNamespace(workspace=None, emit=None, redact=None)
+    with pytest.raises(KeyboardInterrupt):
+        list(judge.failed_checks(run))
+
+
 def test_a_series_without_a_passed_drill_fails() -> None:
     good, bad = Drilled("d", "", ""), Drilled("d", "", "", reasons=["too slow"])
     impossible, unmeasured = Drilled("d", "", "", impossible="no netem"), Drilled("d", "", "", measured=False)
@@ -94,3 +102,11 @@ def test_a_series_without_a_passed_drill_fails() -> None:
     assert series.exit_code([good, impossible, unmeasured]) == Exit.OK
     assert series.exit_code([impossible, unmeasured]) == Exit.FAILED
     assert series.exit_code([good, bad]) == Exit.FAILED
+
+
+def test_a_drill_within_a_series_verifies_only_its_nodes(monkeypatch: pytest.MonkeyPatch) -> None:
+    asked: list[object] = []
+    monkeypatch.setattr(judge, "failed_checks", lambda _run, nodes: asked.append(nodes) or [])
+    for whole in (False, True):
+        judged(RUN, known("database/main/node-killed"), seen(), whole=whole)
+    assert asked == [seen().nodes, ()]
