@@ -4,6 +4,7 @@ import hashlib
 import os
 import shutil
 import subprocess
+from collections.abc import Sequence
 from pathlib import Path
 
 from cluster_cli.lab.apt_sources import apt_options, host_sources
@@ -47,27 +48,34 @@ TEXT
 """
 
 
-def image() -> Path:
-    """Return the directory with base.qcow2, vmlinuz, initrd.img and `key`, the SSH key."""
-    name = hashlib.sha256(repr((PACKAGES, FINISH, SUITE)).encode()).hexdigest()[:12]
-    folder = cache_dir() / f"machine-{name}"
+def image(kind: str = "machine", more: Sequence[str] = (), then: str = "") -> Path:
+    """Return the directory with base.qcow2, vmlinuz, initrd.img and `key`, the SSH key.
+
+    Args:
+        kind: The name of the image. A new image replaces older ones of its kind.
+        more: Additional packages, because the machine reaches no package mirror.
+        then: Additional shell commands that finish the image.
+    """
+    packages, finish = (*PACKAGES, *more), FINISH + then
+    name = hashlib.sha256(repr((packages, finish, SUITE)).encode()).hexdigest()[:12]
+    folder = cache_dir() / f"{kind}-{name}"
     if not (folder / "base.qcow2").exists():
-        for old in filter(Path.is_dir, cache_dir().glob("machine-*")):  # lock files have this prefix, too
+        for old in filter(Path.is_dir, cache_dir().glob(f"{kind}-*")):  # lock files have this prefix, too
             shutil.rmtree(old)
         folder.mkdir()
-        build(folder)
+        build(folder, packages, finish)
     return folder
 
 
-def build(folder: Path) -> None:
+def build(folder: Path, packages: Sequence[str], finish: str) -> None:
     """Build the image, which takes about two minutes."""
     key, root, raw = folder / "key", folder / "root", folder / "disk.raw"
     call("ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-C", "machine", "-f", key)
     options = [f"--dpkgopt={option}" for option in DPKG_OPTIONS]
     options += [f'--aptopt={name} "{value}"' for name, value in sorted(apt_options().items())]
-    words = ["mmdebstrap", "--variant=minbase", f"--include={','.join(PACKAGES)}", *options, SUITE, root]
+    words = ["mmdebstrap", "--variant=minbase", f"--include={','.join(packages)}", *options, SUITE, root]
     call(*words, *host_sources(SUITE))
-    call("chroot", root, "sh", "-s", key.with_suffix(".pub").read_text().strip(), stdin=FINISH)
+    call("chroot", root, "sh", "-s", key.with_suffix(".pub").read_text().strip(), stdin=finish)
     for name in ("vmlinuz", "initrd.img"):
         shutil.copy(next((root / "boot").glob(f"{name}-*")), folder / name)
     call("mkfs.ext4", "-q", "-F", "-d", root, raw, "2G")

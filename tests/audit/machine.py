@@ -40,6 +40,7 @@ class Machine:
     def __init__(self, image: Path, folder: Path, name: str = "cluster-audit") -> None:
         self.image, self.folder, self.space = image, folder, name
         self.key = folder / "key"
+        self.process: subprocess.Popen[bytes] | None = None
         shutil.copy(image / "key", self.key)
         self.disk, self.monitor = folder / "disk.qcow2", folder / "monitor"
         run("qemu-img", "create", "-q", "-f", "qcow2", "-b", image / "base.qcow2", "-F", "qcow2", self.disk)
@@ -80,8 +81,9 @@ class Machine:
 
     def power_off(self) -> None:
         """Cut the power."""
-        self.process.kill()
-        self.process.wait()
+        if self.process:
+            self.process.kill()
+            self.process.wait()
 
     def reboot(self) -> None:
         """Reboot normally."""

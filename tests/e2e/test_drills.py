@@ -1,23 +1,24 @@
-"""`cluster drill` and `cluster bench` with a database and a cache. `make drill` runs it."""
+"""`cluster drill` and `cluster bench` with a database, a cache, logs and backups. `make drill` runs it."""
 
 from collections.abc import Iterator
 
 import pytest
 
+from cluster_cli.operations.drills import catalogue
+from cluster_cli.render.load import parse
+
 from .conftest import Stack, running
 from .support.command import cluster
-from .support.data_tier import SEED, only_in_drills
-from .support.drills import drill, kill_drill
+from .support.data_tier import only_in_drills
+from .support.drills import ROWS, drill, meet_the_objectives
 
 pytestmark = only_in_drills
 
-RANDOM_DRILLS = 20
-KILLS = ("node-killed", "node-frozen", "process-stopped", "packets-lost")
 TOPOLOGY = """
 name: e2e-drills
 provider: podman
 network: {subnet: 10.89.178.0/24}
-nodes: {lb1: {}, lb2: {}, db1: {}, db2: {}, db3: {}}
+nodes: {lb1: {}, lb2: {}, db1: {}, db2: {}, db3: {}, bak1: {}}
 time: {servers: [lb1]}
 load_balancers:
   edge:
@@ -28,8 +29,11 @@ load_balancers:
 web: {shop: {nodes: [db1, db2, db3]}}
 databases: {main: {nodes: [db1, db2, db3], through: edge}}
 caches: {sessions: {nodes: [db1, db2, db3], through: edge}}
+logs: {nodes: [bak1]}
+backup: {nodes: [bak1]}
 monitoring: {nodes: [lb2], interval: 5s}
 """
+DRILLS = [each.name for each in catalogue.drills(parse(TOPOLOGY)) if each.usual]
 
 
 @pytest.fixture(scope="module")
@@ -38,19 +42,9 @@ def shop(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Stack]:
         yield found
 
 
-def test_all_drills(shop: Stack) -> None:
-    done = drill(shop, "--all")
-    assert done.code == 0, done
-
-
-def test_random_drills(shop: Stack) -> None:
-    done = drill(shop, "--random", str(RANDOM_DRILLS), "--seed", str(SEED))
-    assert done.code == 0, done
-
-
-@pytest.mark.parametrize("fault", KILLS)
-def test_a_killed_drill_leaves_nothing(shop: Stack, fault: str) -> None:
-    kill_drill(shop, f"database/main/{fault}", SEED)
+@pytest.mark.parametrize("name", DRILLS)
+def test_each_drill_meets_the_objectives(shop: Stack, name: str) -> None:
+    meet_the_objectives(drill(shop, name))
 
 
 @pytest.mark.parametrize("target", ["edge/shop", "database/main"])
@@ -65,5 +59,4 @@ def test_load(shop: Stack, target: str) -> None:
 
 
 def test_clients_leave_no_rows_and_accounts(shop: Stack) -> None:
-    left = "SHOW DATABASES LIKE 'cluster_drill'; SELECT user FROM mysql.user WHERE user = 'cluster_drill'"
-    assert shop.on("db1", f'mariadb -BN -e "{left}"') == ""
+    assert shop.on("db1", ROWS) == ""

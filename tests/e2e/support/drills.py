@@ -1,45 +1,100 @@
 """Runs of `cluster drill`, and what a killed one leaves on the nodes."""
 
 import os
-import random
-import re
 import signal
 import time
+from contextlib import suppress
+from pathlib import Path
+
+import pytest
+
+from cluster_cli.operations.drills.undo import ACCOUNT, SCHEMA, TIMER
+from cluster_node.drill.delay import DETOUR
+from cluster_node.drill.fault import FOLDER
+from cluster_node.drill.packets import TABLE
 
 from ..conftest import Stack
 from .command import Done, cluster, start, wait_for
 
 LEFT_SECONDS = 60  # time limit for the nodes to clean up after a killed drill
-REMAINS = (
-    "systemctl is-active cluster-drill | grep -v inactive; nft list tables | grep cluster_drill; "
-    "ls -d /run/cluster-drill 2>/dev/null; true"
+HEALTHY_SECONDS = 300  # as in a drill; a database node must also rejoin its group
+# Prints what is left of a fault: its unit, packet rules, interfaces, files, mounts and frozen processes.
+FAULT = (
+    f"systemctl is-active cluster-drill | grep -v inactive; nft list tables | grep {TABLE}; "
+    f"ip -o link | grep -e {DETOUR} -e netem; ls -d {FOLDER} 2>/dev/null; grep cluster-drill /proc/1/mountinfo; "
+    "ps -e -o state=,comm= | grep ^T; true"
 )
+# Prints what is left of the test clients on a database node.
+ROWS = (
+    f"systemctl is-active {TIMER}.timer | grep -x active; mariadb -BN -e \"SHOW DATABASES LIKE '{SCHEMA}'; "
+    f"SELECT user FROM mysql.user WHERE user = '{ACCOUNT}'\" 2>&1; true"
+)
+# These drills miss the default limit of failed requests: see "Drills" in docs/explanation/figures.md.
+KNOWN_MISSES = {
+    f"load-balancer/edge/{fault}" for fault in ("node-deaf", "node-mute", "process-frozen", "packets-lost")
+}
 
 
-def drill(stack: Stack, *words: str) -> Done:
+def drill(stack: Stack, *words: str, seconds: float = 1800) -> Done:
     """Run drills, and print what clients noticed."""
-    done = cluster("drill", *words, "-C", stack.folder, "-o", "json", timeout=1800)
+    done = cluster("drill", *words, "-C", stack.folder, "-o", "json", timeout=seconds)
+    assert done.out, done
     for row in done.json.get("drills", ()):
         worst = max((client["outage"] for client in row["clients"]), default=0)
         print(f"{row['drill']}: {row['verdict']}, longest outage {worst:g} s {row['reasons']}")
     return done
 
 
-def kill_drill(stack: Stack, name: str, seed: int) -> None:
-    """Kill a drill at a random moment of its fault, and wait until nothing of it is left."""
+def meet_the_objectives(done: Done) -> None:
+    """Fail unless all drills have passed. If there are only known misses, that is an expected failure."""
+    rows = done.json["drills"]
+    assert {row["verdict"] for row in rows} <= {"passed", "failed"}, done
+    misses = [(row["drill"], reason) for row in rows for reason in row["reasons"]]
+    assert not [(name, why) for name, why in misses if name not in KNOWN_MISSES or "of requests failed" not in why]
+    if misses:
+        pytest.xfail(f"too many requests failed in {', '.join(sorted({name for name, _ in misses}))}")
+
+
+def kill_drill(stack: Stack, name: str, since: str, moment: float) -> None:
+    """Kill a drill `moment` seconds after its "start" or its "fault", and wait until nothing of it is left."""
+    nodes, databases = stack.workspace.topology.nodes, stack.workspace.topology.databases.values()
     process = start("drill", name, "-C", stack.folder, "--plain")
     assert process.stderr
-    nodes = re.compile(rf" ({'|'.join(stack.workspace.topology.nodes)}) ")
-    assert any(nodes.search(line) for line in process.stderr), f"{name} ended before its fault"
-    time.sleep(random.Random(seed).uniform(0, 5))
+    lines = (line for line in process.stderr if name in line)  # they say "a node" until the node is chosen
+    assert any(since == "start" or "a node" not in line for line in lines), f"{name} ended before its {since}"
+    time.sleep(moment)
+    assert process.poll() is None, f"{name} had ended after {moment:.1f} s"
     os.killpg(process.pid, signal.SIGKILL)
-    process.communicate(timeout=60)
-    seconds = wait_for("nothing to be left", lambda: clean(stack), LEFT_SECONDS, every=1)
-    print(f"{name}, killed: nothing left after {seconds:.0f} s")
-
-
-def clean(stack: Stack) -> bool:
-    """Return whether all nodes run without a fault, and the cluster is healthy."""
-    return stack.status()["healthy"] and not any(
-        stack.on(node, REMAINS) for node in stack.workspace.topology.nodes
+    killed, active = time.monotonic(), [node for node in nodes if remains(stack, node, FAULT)]
+    checks = [*((node, FAULT) for node in nodes), *((node, ROWS) for each in databases for node in each.nodes)]
+    wait_for("nothing to be left", lambda: not any(remains(stack, *each) for each in checks), LEFT_SECONDS, 1)
+    clean = time.monotonic() - killed
+    stack.settle(HEALTHY_SECONDS)
+    process.communicate(timeout=10)
+    print(
+        f"{name}, killed {moment:.1f} s after its {since}, with a fault on {', '.join(active) or 'no node'}: "
+        f"nothing left after {clean:.1f} s, healthy after {time.monotonic() - killed:.1f} s "
+        f"(load {os.getloadavg()[0]:.0f})"
     )
+
+
+def lose_control_machine(stack: Stack, name: str, node: str) -> None:
+    """Kill a drill and all its processes while a node has the fault, and wait until the node has ended it."""
+    process = start("drill", name, "-C", stack.folder, "--plain")
+    wait_for("the fault", lambda: remains(stack, node, f"ls {FOLDER}/begun 2>/dev/null; true"), 60, every=0.5)
+    os.kill(process.pid, signal.SIGSTOP)
+    tasks = Path(f"/proc/{process.pid}/task").iterdir()
+    for child in [int(each) for task in tasks for each in (task / "children").read_text().split()]:
+        with suppress(ProcessLookupError):
+            os.kill(child, signal.SIGKILL)
+    os.killpg(process.pid, signal.SIGKILL)
+    seconds = wait_for("the fault to end", lambda: not remains(stack, node, FAULT), LEFT_SECONDS, every=1)
+    process.communicate(timeout=10)
+    print(f"{name}, killed with its guard: {node} had ended the fault after {seconds:.1f} s")
+    stack.settle(HEALTHY_SECONDS)
+
+
+def remains(stack: Stack, node: str, command: str) -> str:
+    """Return the output of a command on a node, or why it could not run, for example because the node is down."""
+    done = stack.peek.run(node, ["sh", "-c", command])
+    return done.stdout + (f"exit code {done.returncode}" if done.returncode else "")

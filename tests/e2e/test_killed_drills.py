@@ -1,0 +1,54 @@
+"""A `cluster drill` that is killed leaves no fault and no rows behind. `make drill` runs it."""
+
+import random
+from collections.abc import Iterator
+
+import pytest
+
+from cluster_cli.operations.drills import catalogue
+
+from .conftest import Stack, running
+from .support.data_tier import SEED, only_in_drills
+from .support.drills import kill_drill, lose_control_machine
+
+pytestmark = only_in_drills
+
+KILLS = 20
+# The latest moment of a kill, in seconds after the start of a drill or after it has announced its fault. On a busy
+# machine, moments that count only from the start would rarely fall into the fault.
+LATEST = {"start": 4, "fault": 19}
+TOPOLOGY = """
+name: e2e-killed
+provider: podman
+network: {subnet: 10.89.201.0/24}
+nodes: {a: {}, b: {}, c: {}}
+load_balancers:
+  edge:
+    nodes: [a, b]
+    virtual_ips: [{address: 10.89.201.100, prefer: a}]
+    frontends: {shop: {bind: 80, backend: shop}}
+    backends: {shop: {nodes: [b, c], port: 8080}}
+web: {shop: {nodes: [b, c], port: 8080}}
+databases:
+  main: {nodes: [a, b, c], through: edge, ports: {write: 3316, read: 3317}}
+"""
+
+
+@pytest.fixture(scope="module")
+def shop(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Stack]:
+    with running(tmp_path_factory.mktemp("killed"), TOPOLOGY, "--no-verify") as found:
+        yield found
+
+
+@pytest.mark.parametrize("number", range(KILLS))
+def test_a_killed_drill_leaves_nothing(shop: Stack, number: int) -> None:
+    """The seed chooses the drill and the moment."""
+    chance = random.Random(f"{SEED} {number}")
+    [since] = chance.choices(list(LATEST), list(LATEST.values()))
+    chosen = catalogue.drawn(catalogue.drills(shop.workspace.topology), KILLS, SEED)[number]
+    kill_drill(shop, chosen.name, since, chance.uniform(0, LATEST[since]))
+
+
+@pytest.mark.parametrize("fault", ["node-cut-off", "node-frozen", "configuration-broken", "network-slow"])
+def test_a_node_ends_its_fault_without_the_control_machine(shop: Stack, fault: str) -> None:
+    lose_control_machine(shop, f"load-balancer/edge/{fault}", shop.holder("10.89.201.100"))

@@ -1,0 +1,116 @@
+"""`cluster drill` with the faults that a container cannot have, in a virtual machine. `make drill` runs it.
+
+The cluster has one node, so these tests show that each fault happens and ends, but no takeover.
+"""
+
+import os
+import time
+from collections.abc import Callable, Iterator
+from concurrent.futures import ThreadPoolExecutor
+from ipaddress import ip_network
+from typing import Any
+
+import pytest
+
+from tests.audit.image import image
+from tests.audit.machine import MANAGEMENT, Machine, missing
+
+from .support.command import wait_for
+from .support.data_tier import only_in_drills
+from .support.drills import FAULT
+
+pytestmark = only_in_drills
+
+PACKAGES = (
+    "chrony",
+    "libpam-passwdqc",
+    "locales",
+    "nginx-light",
+    "openssh-client",
+    "tzdata",
+    "unattended-upgrades",
+)
+UNUSED = "systemctl disable chrony nginx auditd\n"  # `cluster up` refuses services that are in use
+TOPOLOGY = """
+name: e2e-machine
+network: {{subnet: {subnet}}}
+ssh: {{user: root, sudo: false, key: {key}}}
+firewall: {{rollback: 300s}}
+nodes: {{machine: {{address: 10.89.134.31}}}}
+time: {{servers: [machine]}}
+web: {{shop: {{nodes: [machine]}}}}
+logs: {{nodes: [machine], queue: 64m}}
+slo: {{outage: 10m, failed_requests: 100}}
+"""
+PATIENCE = 1800  # seconds for a command, because the machine is emulated
+BOOT_ID = "cat /proc/sys/kernel/random/boot_id"
+FREE = "stat -f -c %a /var/log/cluster"  # in blocks
+# The kernel writes a new file to the disk after 30 seconds. This keeps it only in memory.
+UNSAVED = "sync; sysctl -q vm.dirty_writeback_centisecs=0; echo text > /var/tmp/unsaved"
+
+
+@pytest.fixture(scope="module")
+def machine(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Machine]:
+    if lacks := missing():
+        assert os.environ.get("CI") != "true", f"this needs {lacks}"
+        pytest.skip(f"this needs {lacks}")
+    found = Machine(image("drills", PACKAGES, UNUSED), tmp_path_factory.mktemp("machine"), "cluster-drill")
+    subnet = ip_network(f"{MANAGEMENT}/24", strict=False)
+    (found.folder / "topology.yml").write_text(TOPOLOGY.format(subnet=subnet, key=found.key))
+    found.plug()
+    try:
+        found.power_on()
+        done = found.cluster("up", found.folder, "--no-verify", "--plain", seconds=PATIENCE)
+        assert done.code == 0, done
+        yield found
+    finally:
+        found.power_off()
+        found.unplug()
+
+
+def drill(machine: Machine, name: str, noticed: Callable[[], object]) -> dict[str, Any]:
+    """Run a drill, wait until `noticed` confirms its fault on the machine, and return the result of the drill."""
+    words = ("drill", name, "-C", machine.folder, "--seconds", "45", "--force", "--yes", "--plain", "-o", "json")
+    with ThreadPoolExecutor(1) as pool:
+        running = pool.submit(machine.cluster, *words, seconds=PATIENCE)
+        wait_for("the fault", lambda: running.done() or noticed(), PATIENCE, every=2)
+        assert not running.done(), f"the machine did not have the fault: {running.result()}"
+        done = running.result()
+    assert done.code == 0, done
+    assert machine.ssh(FAULT) == ""
+    row: dict[str, Any] = done.json["drills"][0]
+    outage, healthy = row["clients"][0]["outage"], row["moments"]["healthy"]
+    print(f"{name}: longest outage {outage:g} s, healthy after {healthy:g} s (load {os.getloadavg()[0]:.0f})")
+    return row
+
+
+def test_a_wrong_clock_is_corrected(machine: Machine) -> None:
+    def offset() -> float:
+        return float(machine.ssh("date +%s")) - time.time()
+
+    before = offset()
+    row = drill(machine, "web/shop/clock-wrong", lambda: offset() - before > 3500)
+    assert abs(offset() - before) < 10
+    assert 45 <= row["moments"]["ended"] < 60  # by the clock of the control machine
+
+
+def test_a_full_disk_is_freed(machine: Machine) -> None:
+    drill(machine, "logs/receivers/disk-full", lambda: int(machine.ssh(FREE)) == 0)
+    assert int(machine.ssh(FREE)) > 10_000
+
+
+def test_the_kernel_delays_packets(machine: Machine) -> None:
+    drill(machine, "web/shop/network-slow", lambda: "netem" in machine.ssh("tc qdisc show"))
+
+
+def test_a_machine_without_network_accepts_logins(machine: Machine) -> None:
+    row = drill(machine, "web/shop/node-cut-off", lambda: "cluster_drill" in machine.ssh("nft list tables"))
+    assert row["clients"][0]["outage"] > 40
+
+
+def test_a_machine_without_power_loses_its_memory_and_boots_again(machine: Machine) -> None:
+    before = machine.ssh(BOOT_ID)
+    machine.ssh(UNSAVED)
+    row = drill(machine, "web/shop/node-killed", lambda: machine.ssh(BOOT_ID, check=False) not in ("", before))
+    assert machine.ssh("cat /var/tmp/unsaved", check=False) == ""
+    assert row["clients"][0]["outage"] > 1
