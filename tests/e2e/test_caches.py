@@ -6,7 +6,7 @@
 import shlex
 import time
 from collections.abc import Callable, Iterator
-from contextlib import suppress
+from contextlib import ExitStack, suppress
 from dataclasses import dataclass
 
 import pytest
@@ -19,6 +19,7 @@ from .support.alert_receiver import PATIENCE, Receiver, over, provoke, stand
 from .support.cache_writers import Writers
 from .support.command import Done, cluster, wait_for
 from .support.data_tier import DRILL, only_in_drills
+from .support.faults import injected
 
 NETWORK = "10.89.154"
 VIP, PORT = f"{NETWORK}.100", 6379
@@ -82,6 +83,7 @@ with Connection(settings.login, settings.address, settings.port) as server:
     server.call("CONFIG", "SET", "masteruser", "nobody")
     server.call("CLIENT", "KILL", "TYPE", "master")
 '"""
+DRILLS = "cache/sessions"  # the start of the names of its drills
 TABLE: list[tuple[str, ...]] = []
 
 
@@ -225,18 +227,21 @@ def killed(cache: Cache) -> Callable[[Writers], object]:
 
 def server_killed(cache: Cache) -> Callable[[Writers], object]:
     """Kill the primary's process, which systemd starts again at once."""
-    return lambda _: cache.stack.on(cache.primary(), "systemctl kill --signal=KILL cluster-cache")
+
+    def fault(writers: Writers) -> None:
+        with injected(cache.stack, f"{DRILLS}/process-killed", cache.primary()):
+            writers.go_on()
+
+    return fault
 
 
 def frozen(cache: Cache) -> Callable[[Writers], object]:
     """Stop the primary's process, and continue it later."""
 
     def fault(writers: Writers) -> None:
-        node = cache.primary()
-        cache.stack.on(node, "systemctl kill --signal=STOP cluster-cache")
-        writers.go_on()
-        time.sleep(AWAY_SECONDS)
-        cache.stack.on(node, "systemctl kill --signal=CONT cluster-cache")
+        with injected(cache.stack, f"{DRILLS}/process-frozen", cache.primary()):
+            writers.go_on()
+            time.sleep(AWAY_SECONDS)
 
     return fault
 
@@ -258,10 +263,10 @@ def killed_after_blocked_sentinels(cache: Cache) -> Callable[[Writers], object]:
     """Stop all Sentinels for some seconds, as a busy disk does. Then cut the power of the primary."""
 
     def fault(writers: Writers) -> None:
-        for signal, seconds in (("STOP", BLOCKED_SECONDS), ("CONT", 0)):
+        with ExitStack() as faults:
             for node in NODES:
-                cache.stack.on(node, f"systemctl kill --signal={signal} cluster-sentinel")
-            time.sleep(seconds)
+                faults.enter_context(injected(cache.stack, f"{DRILLS}/process-frozen", node, "cluster-sentinel"))
+            time.sleep(BLOCKED_SECONDS)
         killed(cache)(writers)
 
     return fault

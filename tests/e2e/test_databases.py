@@ -39,11 +39,10 @@ from .support.database_faults import (
     ORDERS,
     WRITERS_TURN,
     Fault,
+    away,
     comes_back,
     cut_off,
-    deaf,
     disk_full,
-    frozen,
     node_killed,
     old_data,
     powered_on,
@@ -109,10 +108,10 @@ databases:
 """
 FAULTS: dict[str, Callable[[Database], Fault]] = {
     "server killed -9": server_killed,
-    "server frozen for 20 s": frozen,
+    "server frozen for 20 s": lambda database: away(database, "process-frozen"),
     "link cut for 20 s, and healed": cut_off,
-    "writer deaf to the others for 20 s": lambda database: deaf(database, "input"),
-    "writer unheard by the others for 20 s": lambda database: deaf(database, "output"),
+    "writer deaf to the others for 20 s": lambda database: away(database, "node-deaf"),
+    "writer unheard by the others for 20 s": lambda database: away(database, "node-mute"),
     "two nodes killed, one after the other": two_in_a_row,
     "a node returns with old data": old_data,
 }

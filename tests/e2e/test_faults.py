@@ -5,9 +5,9 @@ import statistics
 from .conftest import Stack
 from .support.client import get
 from .support.command import cluster, wait_for
-from .support.data_tier import DRILL, SEED, only_in_drills
-from .support.drills import drill, kill_drill
-from .support.faults import kill_holder, kill_server, reload, silence
+from .support.data_tier import DRILL
+from .support.drills import drill
+from .support.faults import injected, kill_holder, kill_server, reload, silence
 
 VIP = "10.89.60.100"
 KILLS = 10 if DRILL else 1
@@ -32,16 +32,11 @@ def test_the_virtual_ip_leaves_a_stopped_balancer(stack: Stack) -> None:
 
 def test_split_brain_is_seen_and_heals(stack: Stack) -> None:
     stack.settle()
-    other = "lb2" if stack.holder(VIP) == "lb1" else "lb1"
-    drop = "nft add table inet cut; nft add chain inet cut in '{ type filter hook input priority -200; }'; "
-    stack.on(other, drop + "nft add rule inet cut in ip protocol 112 drop")
-    try:
+    with injected(stack, "virtual-ips/edge/split-brain", "lb1"):
         wait_for("both nodes to hold the address", lambda: len(holders(stack)) == 2, 15, every=0.3)
         status = cluster("status", stack.folder, "-o", "json")
         assert status.code == 1
         assert any("split brain" in problem for problem in status.json["problems"])
-    finally:
-        stack.on(other, "nft delete table inet cut")
     wait_for("one holder", lambda: len(holders(stack)) == 1, 15, every=0.3)
     assert get(VIP)[0] == 200
 
@@ -83,8 +78,3 @@ def test_a_drill_measures_a_failover(stack: Stack) -> None:
     assert row["moments"]["taken_over"]
     assert all(client["requests"] > 50 for client in row["clients"])
     assert cluster("status", stack.folder, "-o", "json").json["drills"][0]["verdict"] == "passed"
-
-
-@only_in_drills
-def test_a_killed_drill_leaves_nothing(stack: Stack) -> None:
-    kill_drill(stack, "web/shop/node-cut-off", SEED)

@@ -12,8 +12,8 @@ from pathlib import Path
 import pymysql
 import pytest
 
+from cluster_cli.operations.drills.undo import STOP
 from cluster_node.drill.ledger import Ledger, Row, Verdict, connect, prepare, trusting, verdict
-from cluster_node.drill.packets import TABLE as PACKETS
 
 from ..conftest import Stack
 from .batch import Batch
@@ -219,8 +219,7 @@ class Database:
             if lab.exec(node, ["true"]).returncode != 0:
                 lab.start(node)
             lab.link(node, up=True)
-            mend = f"nft delete table inet {PACKETS} 2>/dev/null; pkill -CONT 'mariadbd|mysqld'; true"
-            self.stack.on(node, mend)
+            self.stack.on(node, f"{STOP}; pkill -CONT 'mariadbd|mysqld'; true")
         self.insist("up", folder, "--only", "database")
         for node in self.nodes if not self.mode.elects else ():
             if not self.fit(node):

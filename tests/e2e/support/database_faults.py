@@ -7,13 +7,13 @@ import random
 import time
 from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import contextmanager
+from contextlib import AbstractContextManager, contextmanager
 
 from cluster_node.drill.ledger import Ledger
-from cluster_node.drill.packets import TABLE, rules
 
 from .command import cluster, wait_for
 from .data_tier import SEED, Database
+from .faults import injected
 
 AWAY_SECONDS = 20  # how long a fault lasts
 BACK_SECONDS = 60
@@ -32,15 +32,18 @@ MOVE = (
     "cp -a /var/lib/mysql.big/. /var/lib/mysql/; systemctl start {unit}; {look}"
 )
 MOVE_BACK = (
-    "rm -rf /var/lib/mysql/filler /var/lib/mysql/lost+found /var/lib/mysql.big; systemctl stop {unit}; "
+    "rm -rf /var/lib/mysql/lost+found /var/lib/mysql.big; systemctl stop {unit}; "
     "cp -a /var/lib/mysql /var/lib/mysql.big; umount /var/lib/mysql; "
     "find /var/lib/mysql -mindepth 1 -delete; cp -a /var/lib/mysql.big/. /var/lib/mysql/; "
     "rm -rf /var/lib/mysql.big; systemctl start {unit}; {look}"
 )
 RESTART_UNITS = "systemctl try-restart 'cluster-doorbell*' 'cluster-room*'"  # to see the new mount
 Fault = Callable[[Ledger], object]
-CUT, MEND = "nft -f - <<END\n{}\nEND", f"nft delete table inet {TABLE}"
-NO_LOGIN = {"control": "127.0.0.1", "ssh_port": 22}  # these tests use no SSH
+
+
+def having(database: Database, fault: str, node: str) -> AbstractContextManager[None]:
+    """Give a node a fault of `cluster drill`, such as "process-frozen", until the end of the block."""
+    return injected(database.stack, f"database/{database.mode.database}/{fault}", node)
 
 
 def goes_on(database: Database, ledger: Ledger) -> None:
@@ -95,9 +98,9 @@ def server_killed(database: Database) -> Fault:
 
     def fault(ledger: Ledger) -> None:
         writer = database.writer()
-        database.stack.on(writer, "kill -KILL $(pidof mariadbd mysqld)")
-        if not database.mode.elects:
+        with having(database, "process-killed", writer):
             wait_for("the server to answer", lambda: database.asked(writer, "SELECT 1"), BACK_SECONDS, every=0.5)
+        if not database.mode.elects:
             done = cluster("up", database.stack.folder, "--only", "database", timeout=600)
             assert done.code == 0, done
         ledger.wait_for(200, GOES_ON_SECONDS)
@@ -121,24 +124,21 @@ def powered_on(database: Database, order: str, writer: str, lost: str) -> None:
         time.sleep(BETWEEN_SECONDS)
 
 
-def frozen(database: Database) -> Fault:
-    """Stop the processes of the writer's server, and continue them later."""
+def away(database: Database, name: str) -> Fault:
+    """Give the writer a fault of `cluster drill` until another node has taken over, and for some more time."""
 
     def fault(ledger: Ledger) -> None:
         writer = database.writer()
-        database.stack.on(writer, "kill -STOP $(pidof mariadbd mysqld)")
-        try:
+        with having(database, name, writer):
             goes_on(database, ledger)
             ledger.run(AWAY_SECONDS)
-        finally:
-            database.stack.on(writer, "kill -CONT $(pidof mariadbd mysqld) || true")
         comes_back(database, writer)
 
     return fault
 
 
 def cut_off(database: Database) -> Fault:
-    """Disconnect the writer, and connect it again later."""
+    """Disconnect the writer for a while. Unlike in a drill, the control machine cannot reach it either."""
 
     def fault(ledger: Ledger) -> None:
         writer = database.writer()
@@ -148,28 +148,6 @@ def cut_off(database: Database) -> Fault:
             ledger.run(AWAY_SECONDS)
         finally:
             database.stack.lab.link(writer, up=True)
-        comes_back(database, writer)
-
-    return fault
-
-
-def deaf(database: Database, hook: str) -> Fault:
-    """Drop packets from the other nodes to the writer (hook `input`), or from the writer to them (`output`).
-
-    Clients still reach the writer.
-    """
-
-    def fault(ledger: Ledger) -> None:
-        writer = database.writer()
-        hosts = database.stack.workspace.inventory
-        others = [hosts.host(node).address for node in database.others(writer)]
-        table = rules({"hooks": [hook], "from": others, **NO_LOGIN}, "drop")
-        database.stack.on(writer, CUT.format("\n".join(table)))
-        try:
-            goes_on(database, ledger)
-            ledger.run(AWAY_SECONDS)
-        finally:
-            database.stack.on(writer, MEND)
         comes_back(database, writer)
 
     return fault
@@ -224,11 +202,10 @@ def disk_full(database: Database, node: str) -> Fault:
 
     def fault(ledger: Ledger) -> None:
         assert database.writer() == node
-        database.stack.on(node, "head -c 4G /dev/zero > /var/lib/mysql/filler 2>/dev/null || true")
-        if database.mode.elects:
-            goes_on(database, ledger)
-        ledger.run(AWAY_SECONDS)
-        database.stack.on(node, "rm -f /var/lib/mysql/filler")
+        with having(database, "disk-full", node):
+            if database.mode.elects:
+                goes_on(database, ledger)
+            ledger.run(AWAY_SECONDS)
 
     return fault
 

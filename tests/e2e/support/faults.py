@@ -1,14 +1,39 @@
-"""Faults of load balancers and web servers, measured by clients. The faults work with all engines."""
+"""The faults and clients of `cluster drill`, for tests that act or measure while a fault lasts."""
 
 import time
-from collections.abc import Callable, Sequence
-from contextlib import ExitStack
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import contextmanager
+from dataclasses import replace
+from itertools import pairwise
+
+from cluster_cli.operations.drills import catalogue, node_fault, undo
+from cluster_cli.operations.drills.faults import Victim
+from cluster_node.drill.verdict import OK
+from cluster_node.drill.web import WebClients
 
 from ..conftest import Stack
-from .client import Load, Poller, get
+from .client import POLL_SECONDS, Load, get
 from .command import wait_for
 
 RELOADS = 4
+LONGEST = 600  # seconds after which a fault ends by itself
+
+
+@contextmanager
+def injected(stack: Stack, drill: str, node: str, unit: str = "") -> Iterator[None]:
+    """Give a node the fault of a drill, such as "database/main/process-frozen", until the end of the block.
+
+    Args:
+        unit: The systemd unit to hit instead of the server of the service.
+    """
+    workspace = stack.workspace
+    [found] = catalogue.named(catalogue.drills(workspace.topology), drill)
+    victim = Victim(replace(found.target, unit=unit or found.target.unit), workspace.host(node), workspace)
+    try:
+        node_fault.start(victim, found.fault.request(victim), LONGEST)
+        yield
+    finally:
+        undo.end(workspace, {"node": node})
 
 
 def kill_holder(stack: Stack, address: str) -> float:
@@ -28,14 +53,21 @@ def silence(address: str, fault: Callable[[], object]) -> float:
 
 def silences(addresses: Sequence[str], fault: Callable[[], object]) -> list[float]:
     """Return the longest interruption in seconds for each of several addresses after a fault."""
-    with ExitStack() as stack:
-        pollers = [stack.enter_context(Poller(address)) for address in addresses]
-        wait_for("first answers", lambda: all(each.good for each in pollers), 5)
+    good: dict[str, list[float]] = {address: [] for address in addresses}
+    page = {"scheme": "http", "port": 80, "every": POLL_SECONDS}
+
+    def note(address: str, kind: str, _number: int, _reason: str) -> None:
+        if kind == OK:
+            good[address].append(time.monotonic())
+
+    with WebClients([{**page, "name": each, "address": each, "host": each} for each in addresses], note):
+        wait_for("first answers", lambda: all(good.values()), 5)
         began = time.monotonic()
         fault()
         names = " and ".join(addresses)
-        wait_for(f"{names} to answer again", lambda: all(each.answered_since(began + 0.5) for each in pollers), 10)
-    return [each.gap(began) for each in pollers]
+        wait_for(f"{names} to answer again", lambda: all(each[-1] > began + 0.5 for each in good.values()), 10)
+    since = ([began, *(at for at in moments if at > began)] for moments in good.values())
+    return [max(after - before for before, after in pairwise(moments)) for moments in since]
 
 
 def kill_server(stack: Stack, address: str, name: str, ask: Callable[..., tuple[int, str]] = get) -> Load:

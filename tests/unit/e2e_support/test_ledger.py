@@ -3,7 +3,6 @@
 The verdict finds planted faults, and the writers never report an unknown outcome as certain.
 """
 
-import socket
 import threading
 from collections.abc import Callable
 from pathlib import Path
@@ -18,7 +17,6 @@ from cluster_node.drill import ledger
 from cluster_node.drill.database import attempt, kind_of, named
 from cluster_node.drill.ledger import Ledger, Record, Row, parsed, table, verdict
 from cluster_node.drill.verdict import OK, REFUSED, SPAN, UNKNOWN, failures_in_a_row
-from tests.e2e.support import drill
 
 NODES = ("a", "b", "c")
 
@@ -392,18 +390,3 @@ def test_a_writer_that_does_not_end_is_an_error(
 
 def test_the_password_is_not_shown(make_ledger: LedgerFactory) -> None:
     assert "hush" not in repr(make_ledger())
-
-
-def test_the_drill_takes_the_password_from_a_file_and_says_what_failed(
-    tmp_path: Path, capsys: pytest.CaptureFixture[str]
-) -> None:
-    (tmp_path / "password").write_text("hush\nnot this\n", encoding="utf-8")
-    assert drill.password_of(str(tmp_path / "password")) == "hush"
-    with socket.socket() as bound:  # bound but not listening: connections are refused
-        bound.bind(("127.0.0.1", 0))
-        words = ["--address", "127.0.0.1", "--port", str(bound.getsockname()[1]), "--user", "me"]
-        words += ["--password-file", str(tmp_path / "password"), "--folder", str(tmp_path / "account")]
-        assert drill.main(words) == 2
-    shown = capsys.readouterr()
-    assert "error: (2003" in shown.err
-    assert "hush" not in shown.err + shown.out
