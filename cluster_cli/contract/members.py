@@ -4,12 +4,14 @@ from collections.abc import Callable, Iterable, Mapping, Sized
 from dataclasses import dataclass, field
 from typing import Any
 
+from cluster_node.base.majority import majority_of
+
 Document = Mapping[str, Any]  # the status document, which `cluster status -o json` prints
 
 
 def majority(nodes: Sized) -> int:
     """Return the smallest number of these nodes that is a majority."""
-    return len(nodes) // 2 + 1
+    return majority_of(len(nodes))
 
 
 def answers(document: Document, node: str) -> bool:

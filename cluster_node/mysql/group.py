@@ -7,6 +7,8 @@ ONLINE for a while, and the other members as UNREACHABLE.
 from collections.abc import Sequence
 from typing import NamedTuple
 
+from cluster_node.base.majority import majority_of
+
 ONLINE, RECOVERING, OFFLINE, UNREACHABLE = "ONLINE", "RECOVERING", "OFFLINE", "UNREACHABLE"
 PRIMARY = "PRIMARY"
 
@@ -33,4 +35,4 @@ def in_working_group(group: Sequence[Member]) -> bool:
 
 def has_majority(size: int, unreachable: int) -> bool:
     """Return whether a member reaches a majority of a group of `size` members."""
-    return 2 * unreachable < size
+    return size - unreachable >= majority_of(size)

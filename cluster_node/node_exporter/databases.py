@@ -4,6 +4,7 @@ import socket
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
+from cluster_node.mysql.group import ONLINE, has_majority
 from cluster_node.node_exporter.metrics import Row
 
 SECONDS = 5
@@ -47,9 +48,9 @@ def values(state: Mapping[str, str]) -> Iterator[tuple[str, object]]:
     if "wsrep_cluster_size" in state:
         yield "database_members", state["wsrep_cluster_size"]
     if "unreachable" in state:
-        reached = int(state["members"]) - int(state["unreachable"])
-        yield "database_quorum", int(2 * reached > int(state["members"]) and state["member_state"] == "ONLINE")
-        yield "database_members", reached
+        size, unreachable = int(state["members"]), int(state["unreachable"])
+        yield "database_quorum", int(has_majority(size, unreachable) and state["member_state"] == ONLINE)
+        yield "database_members", size - unreachable
     if state.get("io"):
         yield "database_replication_running", int(state["io"] == state["sql"] == "Yes")
         if state["lag"].isdigit():

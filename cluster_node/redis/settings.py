@@ -4,6 +4,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, fields
 
 from cluster_node.base.files import read_json
+from cluster_node.base.majority import majority_of
 from cluster_node.redis.connection import Login
 
 SETTINGS_FILE = "/etc/cluster/redis/node.json"
@@ -51,7 +52,7 @@ class Settings:
     @property
     def quorum(self) -> int:
         """Return the number of Sentinels that form a majority."""
-        return len(self.sentinels) // 2 + 1
+        return majority_of(len(self.sentinels))
 
 
 def read_settings(path: str = SETTINGS_FILE) -> Settings:

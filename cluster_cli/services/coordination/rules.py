@@ -3,6 +3,7 @@
 from collections import Counter
 from collections.abc import Iterator
 
+from cluster_cli.contract.members import majority
 from cluster_cli.services.coordination.engines import ENGINES
 from cluster_cli.services.coordination.names import ROOT
 from cluster_cli.topology.coordination import Coordination
@@ -37,7 +38,7 @@ def no_site_has_the_majority(topology: Topology) -> Iterator[Problem]:
         return
     for name, service in topology.coordination.items():
         for site, number in sites(topology, service).items():
-            if number > len(service.nodes) // 2:
+            if number >= majority(service.nodes):
                 what = f"{number} of {len(service.nodes)} nodes are at {site}: writes stop if that site fails"
                 yield Problem(("coordination", name, "nodes"), what, "use nodes at three sites")
 
