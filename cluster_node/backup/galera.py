@@ -16,6 +16,7 @@ from collections.abc import Iterable, Sequence
 from cluster_node.backup.mariadb import MariaDB
 from cluster_node.backup.temporary_server import TemporaryServer
 from cluster_node.base.errors import RefusedError
+from cluster_node.mariadb.gtid import parse_one
 
 POSITION = re.compile(r"Recovered position:\s*([0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}):(-?\d+)")
 NO_GROUP = uuid.UUID(int=0)
@@ -77,7 +78,7 @@ def position(data: str) -> tuple[str, int]:
 
 def xid(group: str, seqno: int, gtid: str) -> str:
     """Return a transaction id in Galera's format, written as XA statements expect it."""
-    domain, server, sequence = map(int, gtid.split("-"))
+    domain, server, sequence = parse_one(gtid)
     packed = b"WSREPXif" + uuid.UUID(group).bytes + struct.pack("<q", seqno)
     return f"X'{(packed + struct.pack('=IIQ', domain, server, sequence)).hex()}','',1"
 

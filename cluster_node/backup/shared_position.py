@@ -21,6 +21,7 @@ from cluster_node.backup.settings import Database, held
 from cluster_node.backup.temporary_folder import temporary_folder
 from cluster_node.backup.temporary_server import TemporaryServer
 from cluster_node.base.errors import RefusedError
+from cluster_node.mariadb.gtid import parse_one
 from cluster_node.mysql import positions
 
 GALERA = "galera"
@@ -123,8 +124,7 @@ def new_group(data: str, position: Position, start: str) -> Iterator[Finish]:
     """
     group, seqno = position["group"], galera.position(data)[1] + 1
     position["seqno"] = seqno
-    domain, server_id, _ = start.split("-")
-    gtid = f"{domain}-{server_id}-{position['sequence']}"
+    gtid = str(parse_one(start)._replace(sequence=position["sequence"]))
     yield lambda server: galera.set_new_group(server, group, seqno, gtid)
     check(data, group, seqno)
 

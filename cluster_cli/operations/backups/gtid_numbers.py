@@ -5,7 +5,9 @@ range of more than a million numbers is marked as executed, and the server skips
 """
 
 from collections.abc import Iterable
+from contextlib import suppress
 
+from cluster_node.mariadb.gtid import parse_one
 from cluster_node.mysql.gtid_sets import GtidSet, union
 
 MILLION = 1_000_000
@@ -18,8 +20,11 @@ def next_free_number(most: int) -> int:
 
 def sequences(position: str, domain: int) -> list[int]:
     """Return the sequence numbers of a domain in a MariaDB GTID position. Invalid parts are ignored."""
-    words = (word.strip().split("-") for word in position.strip().split(","))
-    return [int(word[2]) for word in words if len(word) == 3 and word[0] == str(domain) and word[2].isdigit()]
+    gtids = []
+    for word in position.split(","):
+        with suppress(ValueError):
+            gtids.append(parse_one(word))
+    return [gtid.sequence for gtid in gtids if gtid.domain == domain]
 
 
 def used_range(sets: Iterable[str]) -> GtidSet:

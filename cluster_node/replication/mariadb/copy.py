@@ -12,6 +12,7 @@ from typing import IO, Any
 from cluster_node.base.commands import run
 from cluster_node.base.errors import RefusedError
 from cluster_node.base.mysql import SOCKET
+from cluster_node.mariadb import gtid
 from cluster_node.mariadb.rollback import roll_back
 from cluster_node.replication import old_data, paths, service
 from cluster_node.replication.copy_progress import report
@@ -195,9 +196,8 @@ def history_at(history: str, position: str) -> str:
         history: The donor's history when the copy began.
         position: The position of the copy. Its GTIDs must come last in the result.
     """
-    last: dict[tuple[str, str], str] = {}
-    for word in filter(None, map(str.strip, f"{history},{position}".split(","))):
-        domain, server, sequence = word.split("-")
-        last.pop((domain, server), None)
-        last[domain, server] = sequence
-    return ",".join(f"{domain}-{server}-{sequence}" for (domain, server), sequence in last.items())
+    last: dict[tuple[int, int], gtid.Gtid] = {}
+    for each in (*gtid.parse(history), *gtid.parse(position)):
+        last.pop((each.domain, each.server), None)
+        last[each.domain, each.server] = each
+    return ",".join(map(str, last.values()))
