@@ -3,7 +3,7 @@
 import os
 
 from cluster_node.base.mysql import Server
-from cluster_node.mysql.replica import ReplicaStatus
+from cluster_node.base.replica_status import ReplicaStatus
 
 
 def replica_status(server: Server) -> ReplicaStatus | None:

@@ -1,41 +1,9 @@
 """The state of a replica, as MySQL reports it."""
 
-from dataclasses import dataclass
 from typing import Any
 
 from cluster_node.base.mysql import Server
-
-
-@dataclass(frozen=True)
-class ReplicaStatus:
-    """The source of a replica, and its replication threads.
-
-    Attributes:
-        delay: The configured replication delay in seconds.
-        by_gtid: Whether the replica finds its position by GTID.
-        io: The state of the thread that receives changes: "Yes", "No" or "Connecting".
-        sql: The state of the thread that applies changes: "Yes" or "No".
-        errno: The number of the last error.
-        lag: The replication lag in seconds, or None if it is unknown.
-        received: The position up to which the replica has received changes.
-    """
-
-    host: str
-    port: int
-    delay: int
-    by_gtid: bool
-    io: str
-    sql: str
-    errno: int
-    io_error: str
-    sql_error: str
-    lag: int | None
-    received: str
-
-    @property
-    def error(self) -> str:
-        """The last error of either thread; empty without one."""
-        return self.io_error or self.sql_error or ""
+from cluster_node.base.replica_status import ReplicaStatus
 
 
 def without_spaces(text: str | None) -> str:

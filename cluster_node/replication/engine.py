@@ -5,7 +5,7 @@ from collections.abc import Iterator, Sequence
 from typing import Any, ClassVar
 
 from cluster_node.base.mysql import Server
-from cluster_node.mysql.replica import ReplicaStatus
+from cluster_node.base.replica_status import ReplicaStatus
 from cluster_node.replication.settings import Settings
 
 Statement = tuple[str, ...]  # SQL and its values

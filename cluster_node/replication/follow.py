@@ -8,7 +8,7 @@ import pymysql
 
 from cluster_node.base.errors import RefusedError
 from cluster_node.base.mysql import Server
-from cluster_node.mysql.replica import ReplicaStatus
+from cluster_node.base.replica_status import ReplicaStatus
 from cluster_node.replication import paths, service
 from cluster_node.replication.engines import engine
 from cluster_node.replication.settings import Settings, read_settings

@@ -6,7 +6,7 @@ from typing import Any
 import pymysql
 
 from cluster_node.base.mysql import Server
-from cluster_node.mysql.replica import ReplicaStatus
+from cluster_node.base.replica_status import ReplicaStatus
 from cluster_node.replication import paths, service
 from cluster_node.replication.connections import unknown_replicas
 from cluster_node.replication.engines import engine

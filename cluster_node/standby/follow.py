@@ -14,9 +14,9 @@ from cluster_node.base.copy_source import CopySource
 from cluster_node.base.errors import RefusedError
 from cluster_node.base.files import read_json
 from cluster_node.base.mysql import Server
+from cluster_node.base.replica_status import ReplicaStatus
 from cluster_node.mariadb import gtid
 from cluster_node.mariadb.replica import replica_status, stored_password
-from cluster_node.mysql.replica import ReplicaStatus
 from cluster_node.mysql.source_selection import states
 from cluster_node.standby.server import connect, position
 from cluster_node.standby.settings import (

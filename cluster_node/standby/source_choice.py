@@ -4,7 +4,7 @@ import time
 from collections.abc import Callable, Mapping
 
 from cluster_node.base.copy_source import CopySource
-from cluster_node.mysql.replica import ReplicaStatus
+from cluster_node.base.replica_status import ReplicaStatus
 from cluster_node.mysql.source_selection import State, continuing
 
 SILENT_SECONDS = 10.0  # another node is chosen if the source does not answer for this long

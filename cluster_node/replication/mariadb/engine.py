@@ -5,8 +5,8 @@ from typing import Any
 
 from cluster_node.base.commands import run
 from cluster_node.base.mysql import Server
+from cluster_node.base.replica_status import ReplicaStatus
 from cluster_node.mariadb import gtid, replica
-from cluster_node.mysql.replica import ReplicaStatus
 from cluster_node.replication import paths
 from cluster_node.replication.engine import Engine, Statement
 from cluster_node.replication.mariadb import account, relay_log

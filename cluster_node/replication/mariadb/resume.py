@@ -16,10 +16,10 @@ import pymysql
 
 from cluster_node.base.errors import RefusedError
 from cluster_node.base.mysql import Server
+from cluster_node.base.replica_status import ReplicaStatus
 from cluster_node.mariadb import gtid
 from cluster_node.mariadb.replica import replica_status
 from cluster_node.mysql.remote import RemoteServer
-from cluster_node.mysql.replica import ReplicaStatus
 from cluster_node.replication.mariadb import relay_log
 from cluster_node.replication.settings import read_settings
 

@@ -9,9 +9,10 @@ from typing import Any
 from cluster_node.base.commands import run, systemctl
 from cluster_node.base.errors import RefusedError
 from cluster_node.base.mysql import Server
+from cluster_node.base.replica_status import ReplicaStatus
 from cluster_node.mysql import replica
 from cluster_node.mysql.remote import RemoteServer
-from cluster_node.mysql.replica import ReplicaStatus, without_spaces
+from cluster_node.mysql.replica import without_spaces
 from cluster_node.replication import paths
 from cluster_node.replication.engine import Engine, Statement
 from cluster_node.replication.mysql import account as accounts

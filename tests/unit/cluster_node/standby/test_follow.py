@@ -8,7 +8,7 @@ from typing import Any
 
 import pytest
 
-from cluster_node.mysql.replica import ReplicaStatus
+from cluster_node.base.replica_status import ReplicaStatus
 from cluster_node.standby import follow
 
 RUNNING = ReplicaStatus("192.0.2.1", 3306, 60, True, "Yes", "Yes", 0, "", "", 60, "7-1-9")

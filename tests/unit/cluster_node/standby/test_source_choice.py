@@ -5,7 +5,7 @@ from typing import Any
 
 import pytest
 
-from cluster_node.mysql.replica import ReplicaStatus
+from cluster_node.base.replica_status import ReplicaStatus
 from cluster_node.standby.source_choice import AVOID_SECONDS, SILENT_SECONDS, Experience, best_source
 
 ADDRESSES = {"db1": "192.0.2.1", "db2": "192.0.2.2", "db3": "192.0.2.3"}
