@@ -14,7 +14,7 @@ from cluster_cli.topology.model import Topology
 from cluster_cli.topology.problems import FieldPath, Problem
 from cluster_cli.topology.shorthand import read_expanded
 from cluster_cli.topology.syntax import Position, Tree, UnreadableError
-from cluster_cli.topology.validation import salvage
+from cluster_cli.topology.validation import valid_parts
 
 MAX_BYTES = 1024 * 1024
 MAX_SHOWN = 100  # maximum number of problems shown
@@ -100,15 +100,15 @@ def validated(text: str, path: Path, rules: Check) -> Topology:
         what = "the file is empty" if tree.plain is None else "the file must be a map of keys"
         minor.append((Position(1, 1), Problem((), what, "start from a template: cluster init DIR")))
         raise TopologyError(path, minor)
-    salvaged = salvage(tree.plain)
-    violations = [*broken_rules(salvaged.topology), *rules(salvaged.topology)] if salvaged.topology else []
+    parts = valid_parts(tree.plain)
+    violations = [*broken_rules(parts.topology), *rules(parts.topology)] if parts.topology else []
     reported = {problem.path for _, problem in minor}
-    all_problems = [*salvaged.problems, *filter(salvaged.trusts, violations)]
+    all_problems = [*parts.problems, *filter(parts.trusts, violations)]
     problems = [problem for problem in all_problems if problem.path not in reported]
-    if salvaged.topology is None or problems or minor:
+    if parts.topology is None or problems or minor:
         located = in_file_order(tree, problems, minor)
         raise TopologyError(path, invalid_characters(text, {position.line for position, _ in located}) or located)
-    return completed(salvaged.topology)
+    return completed(parts.topology)
 
 
 def topology_error(path: Path, problems: Iterable[Problem]) -> TopologyError:

@@ -16,7 +16,7 @@ DECISIVE = {"name", "provider", "network", "networks", "ssh"}  # most rules depe
 
 
 @dataclass(frozen=True)
-class Salvage:
+class ValidParts:
     """The valid parts of a topology, on which the rules can still run.
 
     Attributes:
@@ -51,14 +51,14 @@ def scope(path: FieldPath) -> FieldPath:
     return path[:2] if len(path) in (3, 4) else path
 
 
-def salvage(tree: dict[str, Any]) -> Salvage:
+def valid_parts(tree: dict[str, Any]) -> ValidParts:
     """Return the topology in `tree`, or its valid parts with the problems of the rest."""
     problems: tuple[Problem, ...] = ()
     removed: set[FieldPath] = set()
     for _ in range(ROUNDS):
         try:
             topology: Topology | None = Topology.model_validate(tree)
-            return Salvage(topology, problems, frozenset(removed))
+            return ValidParts(topology, problems, frozenset(removed))
         except ValidationError as error:
             details = without_redundant(error.errors(include_url=False))
         if not removed:
@@ -69,7 +69,7 @@ def salvage(tree: dict[str, Any]) -> Salvage:
         removed |= invalid
         for path in invalid:
             tree = without(tree, path)
-    return Salvage(None, problems)
+    return ValidParts(None, problems)
 
 
 def without_redundant(details: list[ErrorDetails]) -> list[ErrorDetails]:

@@ -14,7 +14,7 @@ from collections.abc import Mapping
 
 from cluster_node.base.commands import output, systemctl
 from cluster_node.base.files import read_json, write_atomically
-from cluster_node.share_mounts.look import sources
+from cluster_node.share_mounts.mount_points import sources
 
 SETTINGS, METRICS = "/etc/cluster/share-mounts.json", "/run/cluster-share-mounts/mounts.prom"
 SECONDS = 5  # between two checks

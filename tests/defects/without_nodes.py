@@ -8,8 +8,8 @@ WITHOUT_NODES = (
     Defect(
         "All problems of a topology are reported at once.",
         "cluster_cli/render/load.py",
-        "[*salvaged.problems, *filter(salvaged.trusts, violations)]",
-        "[*salvaged.problems] or [*filter(salvaged.trusts, violations)]",
+        "[*parts.problems, *filter(parts.trusts, violations)]",
+        "[*parts.problems] or [*filter(parts.trusts, violations)]",
         "unit tests/unit/topology/test_validation.py",
         "test_rules_check_the_valid_parts",
     ),

@@ -18,7 +18,7 @@ from cluster_cli.render.rules import RULES
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.shorthand import read_expanded
 from cluster_cli.topology.syntax import UnreadableError
-from cluster_cli.topology.validation import salvage
+from cluster_cli.topology.validation import valid_parts
 from tests.connections import ACCESS
 from tests.golden.compact import by_variable, dump
 
@@ -77,15 +77,15 @@ def test_inventories(case: str) -> None:
 
 @pytest.mark.parametrize("rule", RULES, ids=lambda rule: rule.__name__)
 def test_every_rule_has_a_case(rule: Rule) -> None:
-    assert any(topology and list(rule(topology)) for topology in salvaged()), "add one to problems/"
+    assert any(topology and list(rule(topology)) for topology in valid_parts_of_cases()), "add one to problems/"
 
 
 @cache
-def salvaged() -> list[Topology | None]:
+def valid_parts_of_cases() -> list[Topology | None]:
     """Return the valid part of each invalid topology that is valid YAML."""
     found = []
     for case in cases(PROBLEMS):
         with suppress(UnreadableError):
             tree, _ = read_expanded((PROBLEMS / f"{case}.yml").read_text(encoding="utf-8"))
-            found.append(salvage(tree.plain).topology if isinstance(tree.plain, dict) else None)
+            found.append(valid_parts(tree.plain).topology if isinstance(tree.plain, dict) else None)
     return found

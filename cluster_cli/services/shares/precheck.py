@@ -26,4 +26,4 @@ def refuse_hidden_files(_topology: Topology, answers: Answers, _accepted: Accept
         )
 
 
-PRECHECK = Precheck("share_mounts.look", arguments, refuse_hidden_files)
+PRECHECK = Precheck("share_mounts.mount_points", arguments, refuse_hidden_files)

@@ -26,7 +26,7 @@ __share_mounts_unit_files: >-
   {{ found }}
 
 # Units of shares that the node no longer mounts.
-__share_mounts_leftovers: "{{ (__share_mounts_look.stdout | from_json).leftovers }}"
+__share_mounts_leftovers: "{{ (__share_mounts_points.stdout | from_json).leftovers }}"
 __share_mounts_removed: >-
   {%- set found = [] -%}
   {%- for unit in __share_mounts_leftovers -%}

@@ -6,14 +6,14 @@ from cluster_cli.render.hosts import render
 from cluster_cli.render.inventory_file import text
 from cluster_cli.render.rules import broken_rules, completed
 from cluster_cli.topology.syntax import read
-from cluster_cli.topology.validation import salvage
+from cluster_cli.topology.validation import valid_parts
 from tests.connections import ACCESS
 from tests.unit.render.fleet import fleet
 
 
 def work(count: int) -> tuple[int, int]:
     """Return the number of function calls for a topology of `count` nodes, and the size of its inventory."""
-    topology = salvage(read(fleet(count, step=3, each=50))[0].plain).topology
+    topology = valid_parts(read(fleet(count, step=3, each=50))[0].plain).topology
     assert topology
     with cProfile.Profile(subcalls=False, builtins=False) as profile:
         assert list(broken_rules(topology)) == []

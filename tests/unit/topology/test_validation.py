@@ -10,7 +10,7 @@ from cluster_cli.render.load import TopologyError, parse
 from cluster_cli.topology import templates
 from cluster_cli.topology.problems import FieldPath
 from cluster_cli.topology.syntax import read
-from cluster_cli.topology.validation import known_keys, salvage, without
+from cluster_cli.topology.validation import known_keys, valid_parts, without
 from tests.paths import ROOT
 
 GARBAGE = [{"x": 1}]
@@ -94,7 +94,7 @@ def test_rules_check_the_valid_parts() -> None:
 
 
 def test_an_invalid_decisive_part_leaves_no_topology() -> None:
-    assert salvage({"name": "shop", "provider": "pod", "nodes": {"a": {}}}).topology is None
+    assert valid_parts({"name": "shop", "provider": "pod", "nodes": {"a": {}}}).topology is None
 
 
 def test_without_removes_a_path_from_a_tree() -> None:

@@ -1,6 +1,6 @@
 """Check the mount points of shares on this node.
 
-Usage: look PATHS. PATHS is a JSON object that maps each mount point to the name of its share.
+Usage: mount_points PATHS. PATHS is a JSON object that maps each mount point to the name of its share.
 
 The result is a JSON object. `problems` has a sentence for each path that cannot be used, with the next step in
 parentheses. `leftovers` are the units of shares that the node no longer mounts.
