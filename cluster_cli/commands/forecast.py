@@ -40,7 +40,7 @@ def command(context: click.Context, cluster: Path, nodes: tuple[str, ...], withi
     output has the key `error`.
     """
     from cluster_cli.base.errors import Exit
-    from cluster_cli.commands.show.forecast import table
+    from cluster_cli.commands.show.forecast import forecast_text
     from cluster_cli.operations.forecast.ask import forecast_document
     from cluster_cli.operations.forecast.findings import ALARMING
     from cluster_cli.render.workspace import Workspace
@@ -52,7 +52,7 @@ def command(context: click.Context, cluster: Path, nodes: tuple[str, ...], withi
     else:
         from cluster_cli.commands.show.console import show
 
-        show(table(document))
+        show(forecast_text(document))
     alarming = any(row["state"] in ALARMING for row in document["resources"])
     context.exit(int(Exit.FAILED if alarming else Exit.OK))
 

@@ -4,17 +4,17 @@ from collections.abc import Iterator, Mapping, Sequence
 from datetime import UTC, datetime
 from typing import Any
 
-from rich.box import SIMPLE_HEAD
 from rich.console import Group
-from rich.table import Column, Table
 from rich.text import Text
 
 from cluster_cli.base.counts import size
 from cluster_cli.base.durations import short_duration
+from cluster_cli.commands.show.columns import Cell, Columns, titles
 from cluster_cli.operations.backups.nodes import Selection
 from cluster_cli.services.backup.status import KINDS, OF_FILES
 
 Document = Mapping[str, Any]
+HEADER = ("id (time in UTC)", "node", "size", "stored", "duration", "tested")
 LABELS = {"copies": "backup", "binlogs": "binary logs", "proof": "restore test", "files": "backup"}
 
 
@@ -82,7 +82,7 @@ def tables(document: Document) -> Group:
     return Group(*(part for node, entry in document["nodes"].items() for part in node_tables(node, entry)))
 
 
-def node_tables(node: str, entry: Document) -> Iterator[Table | Text]:
+def node_tables(node: str, entry: Document) -> Iterator[Columns | Text]:
     """Yield the tables of a node."""
     if entry["why"]:
         yield Text(f"{node}: {entry['why']}", style="bold red")
@@ -99,19 +99,20 @@ def node_tables(node: str, entry: Document) -> Iterator[Table | Text]:
         yield own_files_line(node, entry["own"])
 
 
-def files_table(rows: list[Document]) -> Table:
+def files_table(backups: list[Document]) -> Columns:
     """Return a table with a row for each backup of files or of a service.
 
     Only backups of services have a restore test, so the column "tested" is omitted if no backup passed one.
     """
-    columns = ["id (time in UTC)", "node", "size", "stored", "duration"]
-    tested = any(backup["proven"] for backup in rows)
-    table = Table(*columns, *(["tested"] if tested else []), box=SIMPLE_HEAD, pad_edge=False)
-    for backup in rows:
-        cells = [size(backup["bytes"]), size(backup["stored"]), f"{backup['seconds']:.1f} s"]
-        marks = ["yes" if backup["proven"] else ""] if tested else []
-        table.add_row(backup["id"], backup["node"], *cells, *marks)
-    return table
+    width = None if any(backup["proven"] for backup in backups) else -1
+    return Columns([row[:width] for row in (titles(*HEADER), *map(backup_row, backups))])
+
+
+def backup_row(backup: Document) -> tuple[Cell, ...]:
+    """Return the table row of a backup."""
+    tested = Text("yes", style="green") if backup["proven"] else ""
+    sizes = size(backup["bytes"]), size(backup["stored"])
+    return backup["id"], backup["node"], *sizes, f"{backup['seconds']:.1f} s", tested
 
 
 def own_files_line(node: str, rows: list[Document]) -> Text:
@@ -121,24 +122,19 @@ def own_files_line(node: str, rows: list[Document]) -> Text:
     return Text(f"topology and secrets on {node}: {len(rows)} versions, the latest {rows[-1]['id']}")
 
 
-def copies_table(backups: list[Document]) -> Table:
+def copies_table(backups: list[Document]) -> Columns:
     """Return a table with a row for each backup.
 
     It also has a row for each time the database was restored, because binary logs from after a restore cannot be
     applied to a backup from before it.
     """
-    first = Column("id (time in UTC)", no_wrap=True)
-    table = Table(first, "node", "size", "stored", "duration", "tested", box=SIMPLE_HEAD, pad_edge=False)
+    rows = [titles(*HEADER)]
     for backup in backups:
         if backup["kind"] == "restored":
-            table.add_row(Text(f"{backup['time'][:19]}  {backup['position']}", style="yellow"))
+            rows.append((Text(f"{backup['time'][:19]}  {backup['position']}", style="yellow"),))
         elif backup["kind"] != "binlogs":
-            tested = Text("yes", style="green") if backup["proven"] else Text("")
-            took = f"{backup['seconds']:.1f} s"
-            table.add_row(
-                backup["id"], backup["node"], size(backup["bytes"]), size(backup["stored"]), took, tested
-            )
-    return table
+            rows.append(backup_row(backup))
+    return Columns(rows)
 
 
 def binlog_line(backups: list[Document]) -> Iterator[str]:

@@ -7,8 +7,7 @@ from rich.console import Group, RenderableType
 from rich.text import Text
 
 from cluster_cli.base.counts import count
-from cluster_cli.commands.show.columns import Cell, Columns
-from cluster_cli.commands.show.drill import titles
+from cluster_cli.commands.show.columns import Cell, Columns, titles
 from cluster_cli.operations.bench.targets import Target
 from cluster_cli.operations.bench.words import TITLES, milliseconds, stickiness, unit
 from cluster_cli.operations.drills.catalogue import drills

@@ -40,6 +40,11 @@ class Columns:
         return line
 
 
+def titles(*names: str) -> tuple[Cell, ...]:
+    """Return the first row of a table."""
+    return tuple(Text(name, style="bold") for name in names)
+
+
 def longest_row(rows: Sequence[Sequence[Text]]) -> int:
     """Return the number of cells of the longest row."""
     return max((len(row) for row in rows), default=1)

@@ -6,7 +6,7 @@ from typing import Any
 from rich.console import Group, RenderableType
 from rich.text import Text
 
-from cluster_cli.commands.show.columns import Cell, Columns
+from cluster_cli.commands.show.columns import Cell, Columns, titles
 from cluster_cli.operations.drills.catalogue import Drill
 from cluster_cli.operations.drills.result import FAILED, IMPOSSIBLE, PASSED, UNMEASURED
 
@@ -17,11 +17,6 @@ HEADER = ("client", "requests", "failed", "longest outage", "lost writes")
 def drill_list(known: Sequence[Drill]) -> Columns:
     """Return all drills with what they do, or why they are not run by default."""
     return Columns([titles("drill", "what happens"), *((drill.name, description(drill)) for drill in known)])
-
-
-def titles(*names: str) -> tuple[Cell, ...]:
-    """Return the first row of a table."""
-    return tuple(Text(name, style="bold") for name in names)
 
 
 def description(drill: Drill) -> Text:

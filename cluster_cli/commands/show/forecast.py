@@ -3,49 +3,44 @@
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from rich.box import SIMPLE_HEAD
-from rich.console import Group
-from rich.table import Table
+from rich.console import Group, RenderableType
 from rich.text import Text
 
 from cluster_cli.base.counts import size
 from cluster_cli.base.durations import short_duration
+from cluster_cli.commands.show.columns import Columns
 from cluster_cli.operations.forecast.findings import ALARMING, FULL, RUNS_OUT, SHORT, STEADY, UNCLEAR
 
 Document = Mapping[str, Any]
 
 
-def table(document: Document) -> Group:
-    """Return a table of the resources that will run out, followed by lines on the remaining resources."""
+def forecast_text(document: Document) -> Group:
+    """Return the resources that will run out, followed by a summary of the remaining resources."""
     rows = document["resources"]
     silent = [
         Text(f"{node} does not answer: {row['why']}", style="red")
         for node, row in document["watchers"].items()
         if row["why"]
     ]
-    alarming = [row for row in rows if row["state"] in ALARMING]
-    return Group(*silent, *([alarming_table(alarming)] if alarming else []), *other_lines(document))
+    alarming = [line for row in rows if row["state"] in ALARMING for line in alarming_lines(row)]
+    return Group(*silent, *alarming, *other_lines(document))
 
 
-def alarming_table(rows: list[Document]) -> Table:
-    """Return the table of resources that are at their limit, or will be."""
-    table = Table("node", "resource", "used", "per day", "runs out (UTC)", "90 %", box=SIMPLE_HEAD, pad_edge=False)
-    table.add_column("advice", overflow="fold")
-    for row in rows:
-        style = "bold red" if row["state"] == FULL else "yellow"
-        used = f"{amount(row, row['used'])} of {amount(row, row['limit'])}"
-        grows = f"+{amount(row, row['per_day'])}" if row["per_day"] else ""
-        when, interval = "now", ""
-        if row["state"] == RUNS_OUT:
-            run_out = row["runs_out"]
-            when, interval = (
-                moment(run_out["expected"]),
-                f"{moment(run_out['earliest'])} to {moment(run_out['latest'])}",
-            )
-        table.add_row(
-            Text(row["node"], style=style), resource_name(row), used, grows, when, interval, row["advice"]
-        )
-    return table
+def alarming_lines(row: Document) -> Iterator[RenderableType]:
+    """Yield the lines on a resource that is at its limit, or will be: its usage, the time, and the advice."""
+    style = "bold red" if row["state"] == FULL else "yellow"
+    used = f"{amount(row, row['used'])} of {amount(row, row['limit'])} used"
+    growth = f", +{amount(row, row['per_day'])} per day" if row["per_day"] else ""
+    yield Text.assemble((f"{row['node']} {resource_name(row)}", style), f": {used}{growth}")
+    yield Columns([("", "runs out", run_out_time(row)), ("", "advice", row["advice"])])
+
+
+def run_out_time(row: Document) -> str:
+    """Return when a resource is expected to run out, with the prediction interval."""
+    if row["state"] != RUNS_OUT:
+        return "now"
+    expected, earliest, latest = (moment(row["runs_out"][key]) for key in ("expected", "earliest", "latest"))
+    return f"{expected} (90 %: {earliest} to {latest}, UTC)"
 
 
 def other_lines(document: Document) -> Iterator[Text]:

@@ -10,11 +10,11 @@ from typing import Any, cast
 import pytest
 import yaml
 from pydantic import ValidationError
-from rich.console import Console
+from rich.console import Console, RenderableType
 
 from cluster_cli.base.events import TaskEnded
 from cluster_cli.commands.main import main
-from cluster_cli.commands.show.forecast import table
+from cluster_cli.commands.show.forecast import forecast_text
 from cluster_cli.contract.connection import Access
 from cluster_cli.operations.existing.services import replaced
 from cluster_cli.render.hosts import render
@@ -40,6 +40,13 @@ def printed(capsys: pytest.CaptureFixture[str], *words: str) -> tuple[str, str]:
     with pytest.raises(SystemExit):
         main([*words])
     return capsys.readouterr()
+
+
+def on_a_terminal(output: RenderableType) -> str:
+    """Return the text on a terminal of 80 columns."""
+    screen = io.StringIO()
+    Console(file=screen, width=80).print(output)
+    return screen.getvalue()
 
 
 def test_failed_task() -> None:
@@ -105,12 +112,7 @@ def test_forecast() -> None:
     }
     steady = [{"state": "steady"}] * 31
     document = {"watchers": {}, "resources": [growing, *steady], "within_seconds": 30 * 86400}
-    console = Console(file=io.StringIO(), width=160)
-    console.print(table(document))
-    shown = cast("io.StringIO", console.file).getvalue().splitlines()
-    assert samples("how-to/forecast.md", "text") == [
-        "".join(f"{line.rstrip()}\n" for line in shown if line.strip())
-    ]
+    assert samples("how-to/forecast.md", "text") == [on_a_terminal(forecast_text(document))]
 
 
 @pytest.mark.parametrize("page", PAGES, ids=lambda path: str(path.relative_to(DOCS)))

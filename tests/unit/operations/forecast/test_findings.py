@@ -15,7 +15,7 @@ from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.base.outcome import Outcome
 from cluster_cli.commands.forecast import command
 from cluster_cli.commands.main import Session
-from cluster_cli.commands.show.forecast import table
+from cluster_cli.commands.show.forecast import forecast_text
 from cluster_cli.contract.connection import Access
 from cluster_cli.nodes import monitoring
 from cluster_cli.operations.forecast import ask
@@ -193,14 +193,16 @@ def test_advice_names_what_to_change(resource: str, node: str, needed: float | N
 
 def shown(found: dict[str, Any]) -> str:
     console = Console(width=160, record=True, file=open("/dev/null", "w"))  # noqa: PTH123, SIM115
-    console.print(table(found))
+    console.print(forecast_text(found))
     return console.export_text()
 
 
 def test_the_text_has_dates_and_resources_without_a_forecast(monkeypatch: pytest.MonkeyPatch) -> None:
     response = answer({"db1": GROWING, "db2": FLAT, "db3": GROWING[:5], "lb1": [40.0] * 40 + [75.0] * 44})
     text = shown(document(monkeypatch, mon1=response, mon2=Outcome(255, "", "no route")))
-    assert re.search(r"db1 +disk / +73 B of 100 B +\+2 B +2026-12-\d\d \d\d:00 +2026-12-", text), text
+    assert re.search(
+        r"db1 disk /: 73 B of 100 B used, \+2 B per day\n  runs out  2026-12-.*90 %: 2026-12-", text
+    ), text
     assert re.search(
         r"lb1 disk / may run out within 30 d \(\d+ % probable\), but the history is too irregular", text
     ), text

@@ -1,0 +1,38 @@
+"""The tables of `cluster backups` on a terminal of 80 columns."""
+
+import io
+
+from rich.console import Console, RenderableType
+
+from cluster_cli.commands.show.backups import copies_table, files_table
+
+BACKUP = {
+    "id": "20261127T140327Z-incremental-3f9c1a",
+    "kind": "incremental",
+    "node": "db3",
+    "bytes": 1.2e9,
+    "stored": 61e6,
+    "seconds": 112.3,
+    "proven": True,
+}
+RESTORE = {"kind": "restored", "time": "2026-11-28T09:00:00+00:00", "position": "put back to 199982237-1-42"}
+
+
+def lines(table: RenderableType) -> list[str]:
+    screen = io.StringIO()
+    Console(file=screen, width=80).print(table)
+    return screen.getvalue().splitlines()
+
+
+def test_a_restore_does_not_widen_the_first_column() -> None:
+    assert lines(copies_table([BACKUP, {"kind": "binlogs"}, RESTORE])) == [
+        "id (time in UTC)                     node  size  stored  duration  tested",
+        "20261127T140327Z-incremental-3f9c1a  db3   1 GB  61 MB   112.3 s   yes",
+        "2026-11-28T09:00:00  put back to 199982237-1-42",
+    ]
+
+
+def test_files_have_no_column_for_restore_tests() -> None:
+    header, row = lines(files_table([{**BACKUP, "proven": False}]))
+    assert header.endswith("duration")
+    assert row.endswith("112.3 s")
