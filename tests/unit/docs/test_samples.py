@@ -14,8 +14,16 @@ from rich.console import Console, RenderableType
 
 from cluster_cli.base.events import TaskEnded
 from cluster_cli.commands.main import main
+from cluster_cli.commands.show import bench
+from cluster_cli.commands.show.adopted import show_adopted
+from cluster_cli.commands.show.drill import drill_results
 from cluster_cli.commands.show.forecast import forecast_text
 from cluster_cli.contract.connection import Access
+from cluster_cli.operations.adopt.adopt import Adopted
+from cluster_cli.operations.adopt.source import Left, SourceLine
+from cluster_cli.operations.bench.load import Load
+from cluster_cli.operations.bench.result import DRAIN, NORMAL, RELOAD, Measured
+from cluster_cli.operations.bench.servers import Share
 from cluster_cli.operations.existing.services import replaced
 from cluster_cli.render.hosts import render
 from cluster_cli.render.load import parse
@@ -113,6 +121,44 @@ def test_forecast() -> None:
     steady = [{"state": "steady"}] * 31
     document = {"watchers": {}, "resources": [growing, *steady], "within_seconds": 30 * 86400}
     assert samples("how-to/forecast.md", "text") == [on_a_terminal(forecast_text(document))]
+
+
+def test_drill() -> None:
+    web = {"name": "edge/shop at 10.89.177.100", "requests": 270, "failed_percent": 0, "outage": 0, "lost": None}
+    database = {"name": "database main", "requests": 1135, "failed_percent": 0.7, "outage": 3.2, "lost": 0}
+    drill = {
+        "drill": "database/main/node-cut-off",
+        "verdict": "passed",
+        "nodes": ["db1"],
+        "moments": {"detected": 1.34, "taken_over": None, "served_again": 3.23, "ended": 8, "healthy": 13.85},
+        "clients": [web, database],
+        "reasons": [],
+        "impossible": "",
+        "alerts": [],
+        "unmeasured": {},
+    }
+    assert samples("how-to/drills.md", "text") == [on_a_terminal(drill_results({"drills": [drill]}))]
+
+
+def test_bench() -> None:
+    loads = {
+        NORMAL: Load(4863, 5.025, {"50": 6.8, "95": 50, "99": 101, "100": 165}, {}),
+        RELOAD: Load(3648, 5.02, {"50": 10, "95": 51, "99": 83, "100": 137}, {}),
+        DRAIN: Load(4101, 5.02, {"50": 7.9, "95": 66, "99": 179, "100": 286}, {}),
+    }
+    servers = [Share("shop", "db1", 3654, 75.0, 75.0), Share("shop", "db2", 1217, 25.0, 25.0)]
+    document = {"target": "edge/shop", "connections": 8, "clients_on": None, **Measured(loads, servers).document()}
+    assert samples("how-to/bench.md", "text") == [on_a_terminal(bench.result(document))]
+
+
+def test_adopt(capsys: pytest.CaptureFixture[str]) -> None:
+    (shown,) = samples("how-to/adopt.md", "text")
+    why = shown.splitlines()[1].strip()
+    lines = (SourceLine(node, "/etc/keepalived/keepalived.conf", 12) for node in ("edge1", "edge2"))
+    left = tuple(Left(line, "authentication", why) for line in lines)
+    show_adopted(Adopted("", left), Path("office/topology.yml"))
+    assert capsys.readouterr().out == shown
+    assert why in (ROOT / "cluster_cli/operations/adopt/keepalived.py").read_text(encoding="utf-8")
 
 
 @pytest.mark.parametrize("page", PAGES, ids=lambda path: str(path.relative_to(DOCS)))
