@@ -1,4 +1,4 @@
-"""The command `cluster` of an editable installation that is older than the directory `commands`."""
+"""The entry point of older editable installations, which do not know the package `commands`."""
 
 from cluster_cli.commands.main import main
 

@@ -1,4 +1,4 @@
-"""Repeat something until it works or takes too long."""
+"""Retry an operation until it succeeds or times out."""
 
 import time
 from collections.abc import Iterator

@@ -12,7 +12,7 @@ from cluster_cli.base.errors import ClusterError, Exit
 def confirm_name(name: str, consequence: str, yes: bool) -> None:
     """Ask the user to type the name, unless `yes` is set.
 
-    Raises ClusterError (exit 2) if the user types something else, or if nobody can be asked.
+    Raises ClusterError (exit 2) if the user types something else, or if no answer can be read.
     """
     if yes:
         return

@@ -25,7 +25,7 @@ class RunStarted:
 
 @dataclass(frozen=True)
 class StageStarted:
-    """A stage started. Creating the lab ("lab"), first contact ("contact") and verification ("verify") count, too.
+    """A stage started. The steps "lab", "contact" and "verify" are reported as stages, too.
 
     Attributes:
         needed: False if the stage is skipped, because nothing has changed since the last run.
@@ -38,7 +38,7 @@ class StageStarted:
 
 @dataclass(frozen=True)
 class Step:
-    """A line of progress in a stage that is not an Ansible task, for example while an image is built.
+    """A line of progress for work outside Ansible, for example while an image is built.
 
     Attributes:
         keep: Whether the line stays on the screen after the run.

@@ -58,7 +58,7 @@ def text_of(program: str) -> str:
     """
     first, *others = modules(program)
     if others:
-        what = f"the program {program} has several files, so it cannot be one text"
+        what = f"the program {program} has several files, so it cannot be sent as one script"
         raise ClusterError(what, why=f"it imports {', '.join(others)}", hint="install it in a directory")
     return source(first).read_text(encoding="utf-8") + CALL
 
@@ -73,7 +73,7 @@ def files_of(program: str) -> dict[str, str]:
 
 @cache
 def modules(program: str) -> tuple[str, ...]:
-    """Return the module of a program, and all modules of `cluster_node` that it imports, also inside functions."""
+    """Return the module of a program, and all modules of `cluster_node` that it imports, even inside functions."""
     names = [f"{PACKAGE}.{program}"]
     for name in names:  # the loop also visits modules that are appended here
         names += dict.fromkeys(imported for imported in imports(source(name)) if imported not in names)

@@ -105,7 +105,7 @@ def command(
             show(drill_list(known))
         return
     if bool(names) + everything + bool(number) > 1:
-        what = "names of drills, --all and --random exclude each other"
+        what = "use only one of DRILL, --all and --random"
         raise ClusterError(what, hint="use one of them", code=Exit.USAGE)
     host = workspace.host(clients_on) if clients_on else None
     if host:

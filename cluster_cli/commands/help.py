@@ -19,7 +19,7 @@ def command(context: click.Context, words: tuple[str, ...]) -> None:
     rest = list(words)
     while rest and isinstance(command_context.command, click.Group):
         name, subcommand, rest = command_context.command.resolve_command(command_context, rest)
-        assert subcommand  # else resolve_command raised UsageError
+        assert subcommand  # otherwise resolve_command raised UsageError
         command_context = click.Context(subcommand, info_name=name, parent=command_context)
     if rest:
         raise click.UsageError(f"{command_context.command_path} has no command {rest[0]}", command_context)

@@ -90,7 +90,7 @@ def verify(workspace: "Workspace", with_nodes: bool, output: str) -> int:
         }
         click.echo(json.dumps(document, indent=1))
     for run in verdict.unfinished:
-        click.echo(f"{run} has no end: it was killed, or is still running", err=True)
+        click.echo(f"{run} did not finish: it was killed, or is still running", err=True)
     show_errors(
         [
             ClusterError(f"{name} is unreachable", why=why, hint="see: cluster status", code=Exit.UNREACHABLE)

@@ -52,7 +52,7 @@ def command(
     from cluster_cli.render.workspace import Workspace
 
     if follow and until:
-        raise ClusterError("--until and --follow exclude each other", hint="remove one of them", code=Exit.USAGE)
+        raise ClusterError("--until cannot be combined with --follow", hint="remove one of them", code=Exit.USAGE)
     workspace = Workspace.open(cluster)
     hosts = [workspace.host(name) for name in nodes] or list(workspace.inventory.hosts)
     tell = partial(click.echo, err=True)

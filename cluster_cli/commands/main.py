@@ -96,7 +96,7 @@ def cluster(session: Session, debug: bool) -> None:
 def main(arguments: list[str] | None = None) -> None:
     """Run the command line, and exit with the code of docs/reference/exit-codes.md."""
     session, words = Session(), sys.argv[1:] if arguments is None else arguments
-    os.environ.setdefault("PYDANTIC_DISABLE_PLUGINS", "__all__")  # else pydantic scans all packages for plugins
+    os.environ.setdefault("PYDANTIC_DISABLE_PLUGINS", "__all__")  # stops pydantic's slow search for plugins
     gc.set_threshold(100_000)  # most objects come from imports and are never garbage
     try:
         code = cluster.main(words, prog_name="cluster", standalone_mode=False, obj=session)
@@ -131,7 +131,7 @@ def print_error(error: ClusterError, session: Session) -> Exit:
     """Print an error to stderr, and for scripts also as JSON to stdout. Return its exit code."""
     error.hint = with_cluster(error.hint, session.cluster)
     marked = paint("error: ", fg="red", bold=True) + error.what
-    click.echo(str(error).replace(error.what, marked, 1), err=True)  # the problems of a topology precede it
+    click.echo(str(error).replace(error.what, marked, 1), err=True)  # topology problems come first
     if session.json:
         parts = {"what": error.what, "where": error.where, "why": error.why, "next": error.hint}
         click.echo(json.dumps({"schema_version": 1, "error": {**parts, "code": int(error.code)}}))

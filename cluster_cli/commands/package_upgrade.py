@@ -127,7 +127,7 @@ def refuse_unknown(systems: Mapping[str, System], names: Sequence[str]) -> None:
     if unknown := [name for name in names if name not in known]:
         raise ClusterError(
             f"there is no update of {' and '.join(unknown)} on these nodes",
-            why="it is not installed, or up to date",
+            why="it is not installed, or is already up to date",
             hint="see all updates: cluster upgrade --all --dry-run",
             code=Exit.USAGE,
         )

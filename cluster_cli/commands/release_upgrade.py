@@ -144,7 +144,7 @@ def refuse_own_image(topology: Topology) -> None:
     """Raise ClusterError if the lab uses a custom image (`lab.image`), which determines its release."""
     if topology.lab.image:
         raise ClusterError(
-            "the release of this lab is that of its image",
+            "the image of this lab determines its release",
             where=f"lab.image: {topology.lab.image}",
             hint="name a newer image there, then for each node: cluster node replace NODE",
             code=Exit.USAGE,

@@ -34,7 +34,7 @@ def cut(cluster: Path, site: str) -> None:
     refuse_existing_machines(workspace)
     refuse_site(workspace.topology, site)
     lab = existing_lab(workspace)
-    # Without the lock, a cut can interrupt another command, as a real one would.
+    # The command takes no lock, so that a cut can interrupt another command, as a real outage would.
     with noted(workspace, "site-cut", {"site": site}, locked=False):
         waiting = set_cuts(lab, workspace.topology, current_cuts(lab) | {site})
     others = [other for other in site_names(workspace.topology) if other != site]

@@ -34,5 +34,5 @@ def show_unapplied(workspace: Workspace) -> None:
     if has_unapplied_changes(workspace):
         name = workspace.paths.topology.name
         click.echo(
-            f"{name} changed since the last complete `cluster up`; this command applies that, too", err=True
+            f"{name} changed since the last complete `cluster up`; this command also applies that", err=True
         )

@@ -39,7 +39,7 @@ class Request:
 
     @classmethod
     def of(cls, context: click.Context, given: Mapping[str, Any]) -> "Request":
-        """Return the request of a command line. Raises UsageError if its options exclude each other."""
+        """Return the request of a command line. Raises UsageError if its options conflict."""
         own = {key: given[key] for key in ("packages", "everything", "release", "nodes")}
         if sum(map(bool, (own["packages"], own["everything"], own["release"]))) > 1:
             raise click.UsageError("use only one of PACKAGE, --all and --release", context)

@@ -72,7 +72,7 @@ def command(
         if nodes and not set(having) & set(nodes):
             what = f"{' and '.join(nodes)} {'does' if len(nodes) == 1 else 'do'} not have the role {role}"
             raise ClusterError(what, hint=f"these nodes have it: {', '.join(having)}", code=Exit.USAGE)
-    if output != "json" and not junit and is_down(workspace):  # else each check would be listed as failed
+    if output != "json" and not junit and is_down(workspace):  # otherwise each check would be listed as failed
         raise ClusterError(
             f"the lab {workspace.topology.name} is down",
             hint=f"start it: cluster up {short_path(workspace)}",

@@ -73,7 +73,7 @@ class Service:
         members: Returns the service's groups of nodes, and what the loss of a node means for each. Commands such
             as `cluster upgrade` and `cluster node` use the groups to decide whether a node may be taken out of
             service.
-        frontends: Returns the frontends to add for the service's clients, on load balancers in the topology.
+        frontends: Returns the frontends that load balancers need so that clients can reach the service.
         listeners: Returns the ports on which the service listens. The firewall opens them.
         certificates: Returns the TLS certificates that the service needs on a node.
         secrets: The passwords and keys that the service needs.
@@ -149,7 +149,7 @@ class Cluster:
         return certificates(self.topology, self.services, node)
 
     def members(self) -> tuple[Members, ...]:
-        """Return the groups of nodes of all services. Services in which one node takes the writes are first."""
+        """Return the groups of nodes of all services. Services with a single writer come first."""
         declared = [tuple(service.members(self.topology)) for service in self.services]
         ordered = sorted(declared, key=lambda groups: not any(group.state for group in groups))
         return tuple(group for groups in ordered for group in groups)

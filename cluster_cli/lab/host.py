@@ -7,13 +7,13 @@ from pathlib import Path
 
 import platformdirs
 
-# Enough for a database node. podman lowers its own hard nproc to this, so containers cannot get more.
+# The process limit of a node. It is enough for a database, and the most that podman gives to a container.
 NODE_LIMIT = 32768
 SBIN = os.pathsep.join([os.environ.get("PATH", ""), "/usr/local/sbin", "/usr/sbin", "/sbin"])
 
 
 def program_path(name: str) -> str | None:
-    """Return the path of a program, also if it is in an sbin directory outside of PATH."""
+    """Return the path of a program, even if it is in an sbin directory outside of PATH."""
     return shutil.which(name, path=SBIN)
 
 

@@ -26,7 +26,7 @@ NOISE = ("tmp", "cleanup", "hook", "automatically", "equal to the host", "signed
 NO_REGISTRY = "no such image, or no answer: remove lab.image to build it from Debian packages"
 # Text in a builder's output, and what to do about it.
 REMEDIES = (
-    ("No space left on device", "free some disk (2 GiB are needed), then run the same command again"),
+    ("No space left on device", "free some disk space (2 GiB are needed), then run the same command again"),
     ("Could not resolve", "the package mirror has no DNS answer: check /etc/resolv.conf"),
     ("Temporary failure resolving", "the package mirror has no DNS answer: check /etc/resolv.conf"),
     ("Unable to connect", "the package mirror does not answer: check the network and /etc/apt/sources.list*"),
@@ -172,8 +172,8 @@ def _check_disk(engine: Engine) -> None:
     for place in (engine.dialect.storage, str(host.cache_dir())):
         if (free := host.free_gib(place)) < NEEDED_GIB:
             raise ClusterError(
-                "not enough disk for the node image",
+                "not enough disk space for the node image",
                 where=place,
                 why=f"{free:.1f} GiB free, {NEEDED_GIB:.0f} GiB needed",
-                hint="free some disk, for example unused images: " + engine.name + " image prune",
+                hint="free some disk space, for example unused images: " + engine.name + " image prune",
             )

@@ -102,7 +102,9 @@ class Lab:
         stopped = [each for each in present.values() if not each.running]
         if moved := [each for each in stopped if plan.is_moved(each, self.topology_path)]:
             path = moved[0].labels.get(plan.TOPOLOGY)
-            notify("", f"using the nodes of {path}, which no longer exists; for new ones, `cluster down` first")
+            notify(
+                "", f"using the nodes of {path}, which no longer exists; to get new ones, run `cluster down` first"
+            )
         bridges, present = self._ensure_networks(present, notify, may_delete=may_delete)
         for name in sorted(set(present) - {node.name for node in nodes}):
             notify(name, "no longer in the topology")
@@ -338,7 +340,7 @@ class Lab:
             *("--name", self._container(node.name), "--hostname", node.name),
             *(f"--label={key}={value}" for key, value in labels.items()),
             f"--env=container_uuid={uuid.uuid4()}",  # sets the machine-id
-            "--volume=/var/log/journal",  # podman would mount a tmpfs, and lose the journal in a kill
+            "--volume=/var/log/journal",  # podman's default, a tmpfs, loses the journal on a kill
             *(f"--volume={folder}" for folder in VOLUMES.get(node.suite, ())),
             *self.engine.node_flags(unified=node.suite in UNIFIED),
         ]

@@ -42,7 +42,7 @@ def create_networks(engine: Engine, lab: str, subnets: Mapping[str, IPv4Network]
 
     Each network gets a new name, because podman 4 keeps address reservations by name until the next boot.
     """
-    with FileLock(host.cache_dir() / f"network-{engine.name}.lock"):  # for one lab at a time
+    with FileLock(host.cache_dir() / f"network-{engine.name}.lock"):  # only one lab at a time may create networks
         taken = routes(command.run(["ip", "-json", "-4", "route", "show"], timeout=10))
         for name, used in engine.networks().items():
             taken |= {f"network {name} of {engine.name}": IPv4Network(each) for each in used if ":" not in each}

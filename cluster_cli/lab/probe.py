@@ -88,7 +88,7 @@ def _inotify() -> Iterator[Check]:
 def _disk(dialect: Dialect) -> Check:
     free = host.free_gib(dialect.storage)
     status: Status = "fail" if free < NEEDED_GIB else "warn" if free < 5 * NEEDED_GIB else "ok"
-    hint = "" if status == "ok" else f"free some disk, for example: {dialect.name} image prune"
+    hint = "" if status == "ok" else f"free some disk space, for example: {dialect.name} image prune"
     return Check("disk", status, f"{free:.0f} GiB free at {dialect.storage}", hint)
 
 

@@ -45,7 +45,7 @@ def separate_network(topology: Topology, network: SeparateNetworkName) -> Separa
 
 
 def traffic_subnet(topology: Topology, network: NetworkName) -> IPv4Network | None:
-    """Return the subnet for a network's traffic: that of the separate network, otherwise the cluster's."""
+    """Return the subnet of a separate network, or the cluster's subnet if the topology lacks that network."""
     separate = separate_network(topology, network) if network != "cluster" else None
     return separate.subnet if separate else cluster_subnet(topology)
 

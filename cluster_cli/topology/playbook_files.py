@@ -58,7 +58,7 @@ def hosts_of_play(play: Any) -> Iterator[Hosts]:
     line = play.start_mark.line + 1
     keys = {key.value: value for key, value in play.value} if play.id == "mapping" else {}
     if "vars_prompt" in keys:
-        raise ValueError(f"line {line}: nobody can answer `vars_prompt`")
+        raise ValueError(f"line {line}: `vars_prompt` needs interactive input")
     if "hosts" not in keys and not IMPORTS & keys.keys():
         raise ValueError(f"line {line}: a play must have `hosts`")
     if found := keys.get("hosts"):

@@ -132,7 +132,7 @@ class Ranges:
     def one_of(
         self, tree: Tree, number: int, count: int, position: Position, path: FieldPath, inside: FieldPath = ()
     ) -> Tree:
-        """Return the settings of one node of a range of nodes.
+        """Return the settings of one node in a range.
 
         The node has the index `number` among `count` nodes. Its addresses are increased by `number`. A range
         inside the settings must have `count` values, of which the node gets the one at its index.

@@ -79,14 +79,14 @@ def without_redundant(details: list[ErrorDetails]) -> list[ErrorDetails]:
 
 
 def is_decisive(path: FieldPath) -> bool:
-    """Return whether most rules depend on the part at this path, also if its key is misspelt."""
+    """Return whether most rules depend on the part at this path, even if its key is misspelt."""
     if not path or path == ("nodes",):
         return True
     return bool(DECISIVE.intersection(similar_section(path)))
 
 
 def similar_section(path: FieldPath) -> list[str]:
-    """Return the section of a path, also if its name is misspelt; empty if none is similar."""
+    """Return the section of a path, even if its name is misspelt; empty if none is similar."""
     return difflib.get_close_matches(str(path[0])[:80], Topology.model_fields, n=1) if path else []
 
 

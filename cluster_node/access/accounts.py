@@ -30,7 +30,7 @@ GROUP = "cluster-operators"
 MARK = "cluster operator"
 KEYS, PRINCIPALS = "/etc/ssh/cluster_operators", "/etc/ssh/auth_principals"
 LOCKED = "1"  # expiry date in shadow(5), in days since 1970
-FIRST_USER = 1000  # lower uids are accounts of the system
+FIRST_USER = 1000  # lower uids belong to system accounts
 
 Accounts = Mapping[str, pwd.struct_passwd]
 Command = tuple[str, ...]

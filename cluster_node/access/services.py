@@ -24,7 +24,9 @@ def services_on_node() -> Services:
 def permitted(name: str, services: Services) -> str:
     """Return the name if it is a service of the cluster on this node. Otherwise raise RefusedError."""
     if name not in services:
-        raise RefusedError(f"{name!r} is not a cluster service here; there are {', '.join(sorted(services))}")
+        raise RefusedError(
+            f"{name!r} is not a cluster service on this node; choose from {', '.join(sorted(services))}"
+        )
     return name
 
 

@@ -105,7 +105,7 @@ def copies_of(backups: Iterable[Backup], name: str, node: str = "") -> list[Back
 
 
 def find_copy(backups: Iterable[Backup], name: str, wanted: str) -> Backup:
-    """Return the copy whose id is `wanted`, or the last copy of the node of that name, or raise RefusedError."""
+    """Return a copy by its id, or a node's last copy by the node's name. Raises RefusedError if there is none."""
     copies = [each for each in copies_of(backups, name) if wanted in (each.id, each.node)]
     if not copies:
         raise RefusedError(f"there is no copy of {name} with the id {wanted}, nor of a node with that name")

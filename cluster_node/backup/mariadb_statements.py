@@ -6,7 +6,7 @@ from collections.abc import Iterable, Iterator
 from cluster_node.backup.statements import EVENT, Statement, iso_time, statement_text
 
 GTID = re.compile(r"^GTID (\d+)-(\d+)-(\d+)")
-ANNOTATION = "#Q> "  # the original statement of changed rows
+ANNOTATION = "#Q> "  # the SQL statement that caused the row changes
 
 
 def read(lines: Iterable[str], domain: int, before: str) -> Iterator[Statement]:

@@ -44,7 +44,7 @@ def is_waiting(name: str) -> bool:
 def refuse_waiting(name: str) -> None:
     """Raise BusyError if a database or a file set waits for its restore."""
     if is_waiting(name):
-        raise BusyError(f"{name} waits to be restored: finish the restore with cluster up --restore-from")
+        raise BusyError(f"{name} has not been restored yet: finish the restore with cluster up --restore-from")
 
 
 def allow_backups(name: str) -> None:

@@ -1,6 +1,6 @@
 """Statements in the output of mysqlbinlog.
 
-The original statement of changed rows follows the event `Rows_query`, with "# " before each line. The log contains
+The SQL behind row changes follows the event `Rows_query`, with "# " before each line. The log contains
 that event only if binlog_rows_query_log_events was on (see MySQL's manual).
 """
 

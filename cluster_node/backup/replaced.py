@@ -29,7 +29,7 @@ def refuse_replaced(nodes: Mapping[CopySource, State], backups: Sequence[Backup]
 
 
 def is_replaced(nodes: Mapping[CopySource, State], backups: Sequence[Backup], name: str) -> bool:
-    """Return whether some node is up to date, yet no node has the transactions of the current history."""
+    """Return whether even the up-to-date nodes lack the transactions of the current history."""
     goal = settled_position(backups, name, time.time() - MAX_LAG)
     reached = [state["position"] for state in nodes.values()]
     return bool(goal and usable(nodes)) and not any(positions.reaches(each, goal) for each in reached)

@@ -37,7 +37,7 @@ def expendable(backups: Backups, database: str, full_ids: Collection[str], since
 
 
 def first_needed(backups: Backups, database: str, history: str, since: float) -> Backup | None:
-    """Return the oldest full copy of a history that moments after `since` need, or None if they need none."""
+    """Return a history's oldest full copy that is needed to restore a time after `since`, or None."""
     end = end_of(backups, database, history)
     copies = select(in_history(backups, database, history), database, FULL)
     if not copies or (end and end.at < since):

@@ -4,8 +4,8 @@
   receive SET < TAR   unpack files into a separate directory
   put SET             move the new files next to the current ones, then exchange them by renaming
   undo SET            return to the previous files; the restored ones are moved aside
+  forget SET          delete all files that were moved aside
   count SET           report how many entries (for example keys) the service of a snapshot set holds
-  count SET           report how many entries a service has
 
 `receive SET absent` and `put SET absent` restore only missing paths. Each step can be repeated after an
 interruption. A Prometheus database is not replaced while Prometheus uses it.

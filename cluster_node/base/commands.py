@@ -17,7 +17,7 @@ def run(*words: str, stdin: str = "") -> str:
 
 
 def systemctl(*words: str) -> subprocess.CompletedProcess[str]:
-    """Run systemctl and return its exit code and output. A non-zero code, as from `is-active`, is no error."""
+    """Run systemctl and return its exit code and output. A non-zero code, as from `is-active`, is not an error."""
     return subprocess.run(["systemctl", *words], capture_output=True, text=True, errors="replace", check=False)
 
 

@@ -2,8 +2,8 @@
 
 
 class RefusedError(Exception):
-    """A request that is not carried out. The message states the reason."""
+    """Raised if a program refuses a request. The message states the reason."""
 
 
 class BusyError(RefusedError):
-    """A request that is not carried out because another process holds a lock."""
+    """Raised if a request is refused because another process holds a lock."""

@@ -27,5 +27,5 @@ def execute(
     except RefusedError as error:
         sys.exit(str(error))
     except server_error as error:
-        sys.exit(f"its server: {error.args[-1]}")
+        sys.exit(f"the database server reported: {error.args[-1]}")
     print(json.dumps({} if result is None else result))

@@ -21,7 +21,7 @@ HEADER = struct.Struct("=IHHII")  # length, type, flags, sequence number, port
 QUEUE_HEADER = struct.Struct("!BBH")  # address family, version, number of the queue
 ATTRIBUTE = struct.Struct("=HH")  # length, type
 MAX_PACKETS = 65536  # the kernel drops packets that arrive at a full queue
-BUFFER_BYTES = 16 * 1024 * 1024  # for notices of packets that arrive while the program waits for a processor
+BUFFER_BYTES = 16 * 1024 * 1024  # buffers the kernel's packet notifications while the program is not scheduled
 NOTICE_BYTES = 512
 NOTICES_AT_ONCE = 256  # limits the time for reading, during which no packet is accepted
 
@@ -73,7 +73,9 @@ class PacketQueue:
     def __init__(self, number: int) -> None:
         self.number = number
         self.link = socket.socket(socket.AF_NETLINK, socket.SOCK_RAW, NETLINK_NETFILTER)
-        self.link.setsockopt(SOL_NETLINK, NETLINK_NO_ENOBUFS, 1)  # a full buffer loses packets, and is no error
+        self.link.setsockopt(
+            SOL_NETLINK, NETLINK_NO_ENOBUFS, 1
+        )  # a full buffer drops packets, which is not an error
         try:
             self.link.setsockopt(socket.SOL_SOCKET, SO_RCVBUFFORCE, BUFFER_BYTES)
         except PermissionError:  # in a user namespace, net.core.rmem_max is the limit

@@ -57,7 +57,7 @@ def connect(
         ValueError, OSError: Something failed before the connection was attempted.
     """
     # mysql_native_password works, and caching_sha2_password works with TLS. Without TLS, it would need the package
-    # cryptography. MariaDB's ed25519 would need PyNaCl, which is no dependency.
+    # cryptography. MariaDB's ed25519 would need PyNaCl, which is not a dependency.
     return pymysql.connect(
         host=address,
         port=port,

@@ -23,7 +23,7 @@ JITTER = 0.25  # the delay varies by this share
 DETOUR = "drill-late"  # the start of the names of the virtual interfaces
 MARK = 0x40000000
 ETH_P_ALL, SOL_PACKET, PACKET_VNET_HDR, SO_RCVBUFFORCE = 3, 263, 15, 33  # see packet(7) and socket(7)
-LARGEST, BUFFER = 1 << 17, 16 << 20  # bytes of a packet before its segmentation, and of all unread packets
+LARGEST, BUFFER = 1 << 17, 16 << 20  # maximum size in bytes of an unsegmented packet, and of all unread packets
 DIVERT = """table netdev {table} {{
  chain {detour} {{
   type filter hook egress device "{link}" priority 0;
@@ -66,9 +66,9 @@ def divert(request: Mapping[str, Any], link: str, detour: str) -> None:
 def packet_socket(link: str, protocol: int) -> socket.socket:
     """Return a socket for the frames of an interface. With protocol 0, it only sends."""
     found = socket.socket(socket.AF_PACKET, socket.SOCK_RAW, 0)
-    found.setsockopt(SOL_PACKET, PACKET_VNET_HDR, 1)  # passes on which checksums and segments are still to be made
+    found.setsockopt(SOL_PACKET, PACKET_VNET_HDR, 1)  # preserves pending checksum and segmentation offloads
     found.setsockopt(socket.SOL_SOCKET, socket.SO_MARK, MARK)
-    with suppress(PermissionError):  # in a container without this right, a burst of packets can be lost
+    with suppress(PermissionError):  # in a container that lacks this capability, a burst of packets can be lost
         found.setsockopt(socket.SOL_SOCKET, SO_RCVBUFFORCE, BUFFER)
     found.bind((link, protocol))
     return found

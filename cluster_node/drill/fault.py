@@ -1,4 +1,4 @@
-"""Cause a fault on this node, and end it after the requested time.
+"""Inject a fault on this node, and end it after the requested time.
 
 This program runs as the unit cluster-drill, which has a time limit. systemd calls `end` when `begin` has exited,
 even if it was killed. A fault therefore ends without help from the control machine, and no fault survives a
@@ -82,7 +82,7 @@ FAULTS = {
 
 
 def begin(request: Request) -> None:
-    """Cause the fault, and wait until its time is over."""
+    """Inject the fault, and wait until its time is over."""
     began = time.time()
     kept = FAULTS[request["fault"]].begin(request)  # for a full disk, this reference keeps the filler file open
     with open(BEGUN + ".new", "w", encoding="utf-8") as file:

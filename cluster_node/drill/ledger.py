@@ -44,7 +44,7 @@ def keep(file: BinaryIO, kind: str, number: int, moment: float, reason: str) -> 
     """
     line = f"{kind} {number} {moment:.6f} {reason}".rstrip().encode() + b"\n"
     if file.write(line) != len(line):
-        raise OSError(f"the record was written only in part: {line!r}")
+        raise OSError(f"the record was only partly written: {line!r}")
     if kind != REFUSED:
         os.fsync(file.fileno())
 

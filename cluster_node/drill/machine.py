@@ -1,4 +1,4 @@
-"""Faults of a whole machine: power loss and a wrong clock. Containers are refused, as their host would be hit."""
+"""Machine faults: power loss and a wrong clock. They are refused in containers, whose host would be affected."""
 
 import os
 import subprocess

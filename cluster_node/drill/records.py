@@ -1,4 +1,4 @@
-"""A client of the system's log. It writes numbered records, which all log receivers must have afterwards."""
+"""A drill client for the system log. It writes numbered records, which all log receivers must have afterwards."""
 
 import syslog
 import threading

@@ -1,4 +1,4 @@
-"""Print what this node does for clients, whenever it changes: virtual IPs, servers in use, and accepted writes.
+"""Print each change of this node's virtual IPs, of the servers that it uses, and of whether it accepts writes.
 
 The program ends when standard input closes. Its first argument is a JSON object with the keys:
     addresses: The virtual IPs to watch.

@@ -21,7 +21,7 @@ class WebClients:
 
     Each client is described by the keys `name`, `scheme` (http, https, tcp or tls), `address`, `port`, `host`
     (the host name to request) and `root_certificate` (an additional certificate to trust). The optional key
-    `every` has other seconds between two requests.
+    `every` overrides the seconds between two requests.
     """
 
     def __init__(self, clients: Sequence[Mapping[str, Any]], report: Report) -> None:

@@ -27,7 +27,7 @@ STORED = {"logs": Path("/var/log/cluster/logs"), "security": Path("/var/log/clus
 UNIT = "cluster-log-receiver"  # also the name of the account that it runs as
 INITIAL_RECORDS = 20  # records that --follow prints at the start; journalctl prints 10
 INTERVAL = 0.5  # seconds between two reads with --follow
-CLOCK_DIFFERENCE = 60  # seconds by which a node's clock may be ahead; allowed for when old files are skipped
+CLOCK_DIFFERENCE = 60  # tolerance in seconds for a node's clock that is ahead, when old files are skipped
 
 
 def main() -> int:

@@ -110,7 +110,7 @@ def merged(position: str, other: str) -> str:
 
 
 def furthest(positions: Iterable[str]) -> str:
-    """Return the position that is ahead of all others; the first of equal ones, "" if there are none."""
+    """Return the most advanced position: the first one in a tie, and "" if none is given."""
     best = ""
     for each in positions:
         if distance(each, best) > 0:

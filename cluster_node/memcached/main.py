@@ -19,7 +19,7 @@ from cluster_node.memcached.settings import Settings, read_settings
 def reload(settings: Settings) -> None:
     """Apply changes without a restart, which would empty the cache.
 
-    Only the text protocol can load a certificate, and a server with accounts does not have that protocol.
+    Reloading a certificate needs the text protocol, which is disabled on a server with accounts.
     """
     if settings.accounts:
         write_accounts(settings)

@@ -39,7 +39,7 @@ def rows(record: str) -> Iterator[Row]:
 
 def digest(path: str) -> str | None:
     """Return the SHA-256 of a file; None if it is missing."""
-    import hashlib  # only when it is needed, since it takes long to load
+    import hashlib  # imported only when needed, because that is slow
 
     try:
         with open(path, "rb") as file:

@@ -17,7 +17,7 @@ def rows(path: str) -> list[Row]:
 
 def of_run(run: Mapping[str, Any]) -> Iterator[Row]:
     """Yield the metrics of a run. Unprintable characters are dropped, as one would invalidate the whole file."""
-    import datetime  # only when it is needed, since it takes long to load
+    import datetime  # imported only when needed, because that is slow
 
     names = ("run", "verb", "about", "who", "result")
     labels = {name: "".join(filter(str.isprintable, run[name])) for name in names}

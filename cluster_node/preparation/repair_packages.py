@@ -88,7 +88,7 @@ def services_stopped() -> Iterator[None]:
         if file.read() == NO_START:
             os.unlink(POLICY)
             print(f"removed {POLICY}, which an interrupted package installation had left")
-    if os.path.exists(POLICY):  # the user has a policy, which is left alone
+    if os.path.exists(POLICY):  # the user's own policy-rc.d is not changed
         yield
         return
     with open(POLICY, "w", encoding="ascii") as file:

@@ -93,7 +93,7 @@ def connect(address: str, port: int, seconds: float) -> socket.socket:
 
 
 class Connection(Client):
-    """A connection over TLS that is logged in.
+    """An authenticated TLS connection.
 
     Raises OSError while nothing answers, and AnswerError for a wrong login.
     """

@@ -12,7 +12,7 @@ STUCK_SECONDS = 60  # time without progress after which waiting fails
 
 
 def apply_up_to(position: str) -> dict[str, str]:
-    """Apply everything up to a position, also on a node with a delay."""
+    """Apply everything up to a position, even on a node with a delay."""
     catch_up(service.connect(), position)
     return {}
 

@@ -1,4 +1,4 @@
-"""Delay the applying of changes on a replica, or hold (pause) it altogether."""
+"""Make a replica apply changes with a delay, or pause (hold) it."""
 
 import os
 from contextlib import suppress
@@ -29,7 +29,7 @@ def set_delay() -> dict[str, str]:
 
 
 def hold() -> dict[str, str]:
-    """Stop applying changes, also after a restart, and continue to receive them. Return the position."""
+    """Stop applying changes, even after a restart, and continue to receive them. Return the position."""
     server = service.connect()
     if engine().replica_status(server) is None:
         raise RefusedError("it is not a replica")

@@ -33,7 +33,7 @@ def is_in_use(unit: str) -> bool:
 
 
 def takes_writes() -> bool:
-    """Return whether the server is a primary, also if it is fenced and therefore read-only."""
+    """Return whether the server is a primary, even if it is fenced and therefore read-only."""
     if not os.path.exists(REPLICATION):
         return False
     done = subprocess.run(["python3", REPLICATION, "look"], capture_output=True, text=True, check=False)

@@ -47,7 +47,7 @@ def document(
 
 
 def database_backups(entry: Document, name: str) -> dict[str, Any]:
-    """Return the backups that a node has of a database, and its last restore test."""
+    """Return a node's backups of a database, and its last restore test."""
     test = (entry.get("databases", {}).get(name, {}).get("proof", {})) or {}
     passed = test.get("good") or {}
     tested = set(passed.get("chain", ()))
@@ -59,14 +59,14 @@ def database_backups(entry: Document, name: str) -> dict[str, Any]:
 
 
 def file_backups(entry: Document, name: str) -> list[dict[str, Any]]:
-    """Return the backups that a node has of a file set or of a service, oldest first."""
+    """Return a node's backups of a file set or a service, oldest first."""
     rows = [each for each in entry["backups"] if each["kind"] == "files" and each["files"] == name]
     fields = ("id", "kind", "node", "bytes", "stored", "seconds", "digest", "proven")
     return [{**{field: each[field] for field in fields}, "time": moment(each["at"])} for each in rows]
 
 
 def own_file_backups(entry: Document) -> list[dict[str, Any]]:
-    """Return the backups that a node has of the topology and the secrets, oldest first."""
+    """Return a node's backups of the topology and the secrets, oldest first."""
     rows = [each for each in entry["backups"] if each["kind"] == "cluster"]
     names = ("id", "kind", "bytes", "stored", "digest")
     return [{**{name: each[name] for name in names}, "time": moment(each["at"])} for each in rows]

@@ -39,7 +39,7 @@ def drill_result(row: Mapping[str, Any]) -> Iterator[RenderableType]:
     if row["impossible"]:
         yield Columns([("", f"not possible here: {row['impossible']}")])
         return
-    if not row["nodes"]:  # the fault could not be caused
+    if not row["nodes"]:  # the fault could not be injected
         return
     yield Columns([("", times(row["moments"]))])
     if row["alerts"]:

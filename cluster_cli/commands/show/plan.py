@@ -39,7 +39,7 @@ def show_plan(changes: Sequence[Change], cluster: str, *, diff: bool, detail: De
     lines = list(change_lines(changes))
     if (
         diff or detail == "verbose" or not console.is_terminal or len(lines) < console.height // 2
-    ):  # the summary needs the other half
+    ):  # the summary needs the other half of the screen
         show(*lines)
     else:
         click.echo(f"to see the diff of each change: cluster plan {cluster} --diff", err=True)

@@ -38,7 +38,7 @@ def summary(document: Document) -> Iterator[RenderableType]:
         yield Columns([("", Text(text, style="yellow"))])
     if names := [name for name, row in document["nodes"].items() if row.get("needs_reboot")]:
         how = "one at a time: `cluster ssh NODE -- sudo reboot`"
-        text = f"installed updates need a reboot of {', '.join(names)} ({how})"
+        text = f"to use the installed updates, reboot {', '.join(names)} ({how})"
         yield Columns([("", Text(text, style="yellow"))])
 
 

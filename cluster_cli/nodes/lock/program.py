@@ -186,7 +186,7 @@ def in_background(work: Callable[[], None]) -> None:
     nowhere = os.open(os.devnull, os.O_RDWR)
     for number in (0, 1, 2):
         os.dup2(nowhere, number)
-    os.closerange(3, 256)  # the file with the lock, too
+    os.closerange(3, 256)  # includes the lock file
     try:
         work()
     finally:

@@ -128,7 +128,7 @@ def restore_to_scratch(
     if not row["ok"]:
         raise restore_failed(host, database, row["why"])
     if serve and (state := ssh_run(host, SERVE.format(database)).strip()) != "active":
-        raise restore_failed(host, database, f"the server on the restored files is {state}")
+        raise restore_failed(host, database, f"the server for the restored data is {state}")
     result: dict[str, Any] = row["result"]
     return result
 

@@ -41,13 +41,13 @@ def find_statement(
         only_database(selected_databases(workspace, request.database)),
     )
     if request.at or request.backup:
-        raise ClusterError("--before-query excludes --at and --backup", hint="remove them", code=Exit.USAGE)
+        raise ClusterError("--before-query conflicts with --at and --backup", hint="remove them", code=Exit.USAGE)
     answer = statements(
         host, database, pattern, parse_time(since) if since else datetime.now().astimezone() - DEFAULT_PERIOD
     )
     rows: Sequence[Row] = answer["statements"]
     for row in rows:
-        click.echo(f"{row['at']} UTC  {row['gtid']}  --at {row['before'] or 'nothing before'}", err=True)
+        click.echo(f"{row['at']} UTC  {row['gtid']}  --at {row['before'] or '(no earlier backup)'}", err=True)
         click.echo("".join(f"    {line}\n" for line in row["text"].splitlines()), err=True, nl=False)
     searched = f"searched {answer['fetches']} backups of binary logs since {answer['from']} UTC"
     if not rows:

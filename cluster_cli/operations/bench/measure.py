@@ -89,6 +89,6 @@ def change(run: Run, balancer: Balancer, found: Measured, settings: Settings, lo
 def why_none_drained(balancer: Balancer, found: Measured) -> str:
     """Return why no server was drained."""
     if balancer.engine == "nginx":
-        return "nginx needs another configuration for that; see: cluster node drain"
+        return "nginx can only drain a server by a change of its configuration; see: cluster node drain"
     busy = [each.server for each in found.servers if each.requests]
     return f"only {busy[0]} serves the clients" if len(busy) == 1 else "fewer than two servers work"

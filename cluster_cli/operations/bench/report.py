@@ -28,7 +28,7 @@ def to_html(document: Row) -> str:
 
 
 def scale(latencies: Iterable[float]) -> Scale:
-    """Return the powers of ten between which all latencies are.
+    """Return the two powers of ten that enclose all latencies.
 
     >>> scale([0.4, 12.0])
     (-1, 2)

@@ -11,7 +11,7 @@ from cluster_cli.operations.bench.load import Load
 
 TEST = "oltp_read_write"
 ROWS = 10_000
-CONFIG = "sysbench.cfg"  # has the password, which must not be an argument
+CONFIG = "sysbench.cfg"  # contains the password, which must not be an argument
 PREPARE_SECONDS = 30
 PERCENTILES = (50.0, 75.0, 90.0, 95.0, 99.0, 99.9)
 BIN = re.compile(r"^ *(\d+\.\d+) \|\**[ *]* (\d+)$", re.MULTILINE)
@@ -57,7 +57,7 @@ def measured(output: str) -> Load:
     """Parse the output of sysbench."""
     found = {name: re.search(pattern, output) for name, pattern in COUNTS.items()}
     if absent := [name for name, match in found.items() if not match]:
-        raise ClusterError("the output of sysbench has another form", why=f"it has no {absent[0]}")
+        raise ClusterError("the output of sysbench has an unexpected format", why=f"it has no {absent[0]}")
     counts = {name: float(match[1]) for name, match in found.items() if match}
     errors = {"rolled back because of another transaction": int(counts["ignored"])}
     return Load(

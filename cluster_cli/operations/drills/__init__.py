@@ -1,1 +1,1 @@
-"""Drills: cause faults, measure them as clients do, and compare the result with the objectives."""
+"""Drills: inject faults, measure them as clients do, and compare the result with the objectives."""

@@ -29,7 +29,7 @@ class Breakage:
             list(pool.map(lambda leftover: self.guard.undo(leftover["node"], leftover), self.leftovers))
 
     def add(self, victim: Victim, request: Mapping[str, Any], seconds: float) -> float:
-        """Cause a fault on a node, and return the Unix time at which it began."""
+        """Inject a fault on a node, and return the Unix time at which it began."""
         node = victim.host.name
         without_power, is_lab = request["fault"] == NO_POWER, victim.workspace.topology.is_lab
         if is_lab or not without_power:  # a real machine boots again by itself, so there is nothing to undo

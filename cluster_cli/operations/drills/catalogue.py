@@ -18,7 +18,7 @@ class Drill:
     """One fault of one service.
 
     Attributes:
-        impossible: The reason why the fault cannot be caused in this cluster, or "" if it can.
+        impossible: The reason why the fault cannot be injected in this cluster, or "" if it can.
         needs_force: The reason why the drill runs only with --force, or "" if it can always run. Such a fault
             either interrupts clients for as long as it lasts, or harms data.
     """
@@ -83,7 +83,7 @@ def named(known: Sequence[Drill], name: str) -> list[Drill]:
     if of_service and not found:
         reason = next((drill.needs_force for drill in of_service if drill.needs_force), of_service[0].impossible)
         hint = "cluster drill lists them; run one with --force"
-        raise ClusterError(f"{name} would survive none of its drills", why=reason, hint=hint, code=Exit.USAGE)
+        raise ClusterError(f"{name} would not survive any drill", why=reason, hint=hint, code=Exit.USAGE)
     if not found:
         names = [drill.name for drill in known]
         hint = did_you_mean(name, names) or "see all drills: cluster drill"

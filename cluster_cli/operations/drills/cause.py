@@ -1,4 +1,4 @@
-"""Cause the fault of a drill: on one node, on several, one after the other, or on all at once."""
+"""Inject the fault of a drill: on one node, on several, one after the other, or on all at once."""
 
 import time
 from collections.abc import Sequence
@@ -33,7 +33,7 @@ class Settings:
 
 
 def cause(run: Run, drill: Drill, guard: Guard, settings: Settings) -> tuple[list[str], float, float]:
-    """Cause the fault, and end it. Return the affected nodes, and the Unix times at which it began and ended."""
+    """Inject the fault, and end it. Return the affected nodes, and the Unix times at which it began and ended."""
     with Breakage(run, guard) as breakage:
         method = one_by_one if drill.fault.nodes else all_at_once
         begins = method(run, drill, breakage, settings)
@@ -44,7 +44,7 @@ def cause(run: Run, drill: Drill, guard: Guard, settings: Settings) -> tuple[lis
 
 
 def all_at_once(run: Run, drill: Drill, breakage: Breakage, settings: Settings) -> dict[str, float]:
-    """Cause the fault on all nodes of the service, and return the Unix time at which it began on each."""
+    """Inject the fault on all nodes of the service, and return the Unix time at which it began on each."""
     for node in drill.target.nodes:
         refuse_clients(node, settings)
     run.emit(Step(drill.name, drill.fault.what, keep=True))
@@ -53,7 +53,7 @@ def all_at_once(run: Run, drill: Drill, breakage: Breakage, settings: Settings) 
 
 
 def one_by_one(run: Run, drill: Drill, breakage: Breakage, settings: Settings) -> dict[str, float]:
-    """Cause the fault on the active node, then on the one that took over. Return its Unix start time by node."""
+    """Inject the fault on the active node, then on the one that took over. Return its Unix start time by node."""
     begins: dict[str, float] = {}
     for number in range(drill.fault.nodes):
         if begins:
@@ -66,7 +66,7 @@ def one_by_one(run: Run, drill: Drill, breakage: Breakage, settings: Settings) -
 
 
 def begin(run: Run, drill: Drill, breakage: Breakage, settings: Settings, host: Host) -> float:
-    """Cause the fault on a node, and return the Unix time at which it began."""
+    """Inject the fault on a node, and return the Unix time at which it began."""
     victim = Victim(drill.target, host, run.workspace)
     return breakage.add(victim, drill.fault.request(victim), settings.seconds)
 
@@ -94,4 +94,4 @@ def refuse_clients(node: str, settings: Settings) -> None:
     """Raise ImpossibleError if the clients run on this node. Other drills of a series can continue."""
     if settings.clients_on and settings.clients_on.name == node:
         why = f"the clients run on {node}; choose another node: --clients-on NODE"
-        raise ImpossibleError("the fault could not be caused", where=node, why=why)
+        raise ImpossibleError("the fault could not be injected", where=node, why=why)

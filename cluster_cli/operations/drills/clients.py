@@ -144,7 +144,7 @@ class Clients:
         return {result.number for result in self.results[:] if result.client == client and result.kind == OK}
 
     def kept(self, client: str) -> set[int]:
-        """Return the numbers of the acknowledged writes that the client could still read when it finished."""
+        """Return the IDs of the acknowledged writes that the client could still read when it finished."""
         lost = {result.number for result in self.results if result.client == client and result.kind == LOST}
         return self.acknowledged(client) - lost
 

@@ -1,4 +1,4 @@
-"""Whether drills may run: only what the cluster can survive, and on existing machines only with consent."""
+"""Refuse drills that the cluster would not survive, and ask for consent on existing machines."""
 
 from collections.abc import Sequence
 from datetime import datetime, timedelta
@@ -22,7 +22,7 @@ def refuse(chosen: Sequence[Drill], *, force: bool) -> None:
     """Raise ClusterError (exit 2) for a drill that is impossible here, or that lacks a required --force."""
     if not chosen:
         raise ClusterError(
-            "this cluster can survive none of the drills",
+            "this cluster is not expected to survive any drill",
             hint="see why: cluster drill; or run one with --force",
             code=Exit.USAGE,
         )
@@ -66,7 +66,7 @@ def refuse_broken(workspace: Workspace, what: str = "a drill") -> None:
 
 
 def confirm(workspace: Workspace, chosen: Sequence[Drill], *, force: bool, yes: bool) -> None:
-    """Ask the user to confirm that these faults may be caused on the machines."""
+    """Ask the user to confirm that these faults may be injected on the machines."""
     names = [drill.name for drill in chosen]
     more = f" and {count(len(names) - SHOWN, 'more drill')}" if len(names) > SHOWN else ""
     machines = f"the machines of {workspace.topology.name}"

@@ -1,4 +1,4 @@
-"""Run one drill: start the test clients, cause and end the fault, wait for recovery, and evaluate the result."""
+"""Run one drill: start the test clients, inject and end the fault, wait for recovery, and evaluate the result."""
 
 import time
 from collections.abc import Mapping
@@ -27,11 +27,11 @@ BEFORE_SECONDS = 1.0  # how long the clients run before the fault
 # boot.
 LAB_SECONDS, MACHINE_SECONDS = 300.0, 600.0
 STABLE_SECONDS = 4.0
-STATUS_SECONDS = 1.0  # between two queries of all nodes, which compete with their recovery
+STATUS_SECONDS = 1.0  # pause between queries of all nodes, which slow down their recovery
 
 
 def perform(run: Run, drill: Drill, guard: Guard, settings: Settings, *, is_last: bool = True) -> Drilled:
-    """Run a drill, and return its result, also if the fault could not be caused.
+    """Run a drill, and return its result, even if the fault could not be injected.
 
     The last drill of a series verifies the whole cluster. The others verify the nodes that had the fault.
     """
@@ -42,9 +42,9 @@ def perform(run: Run, drill: Drill, guard: Guard, settings: Settings, *, is_last
 
 
 def not_caused(run: Run, drill: Drill, guard: Guard, error: FaultError) -> Drilled:
-    """Return the result of a drill whose fault could not be caused.
+    """Return the result of a drill whose fault could not be injected.
 
-    The fault may already have been caused on another node, so this also waits until the cluster is healthy.
+    The fault may already have been injected on another node, so this also waits until the cluster is healthy.
     """
     began, is_impossible = time.time(), isinstance(error, ImpossibleError)
     healthy, problems = repaired(run, drill.name)
@@ -60,7 +60,7 @@ def not_caused(run: Run, drill: Drill, guard: Guard, error: FaultError) -> Drill
 
 
 def observe(run: Run, drill: Drill, guard: Guard, settings: Settings) -> Observed:
-    """Cause the fault while clients work, and wait until the cluster is healthy again."""
+    """Inject the fault while clients work, and wait until the cluster is healthy again."""
     workspace = run.workspace
     with database_clients(workspace, guard) as databases:
         caches = list(cache_clients(workspace))
@@ -107,7 +107,7 @@ def repaired(run: Run, name: str) -> tuple[float, list[str]]:
     problems: list[str] = []
     for _ in attempts(seconds, every=STATUS_SECONDS):
         document, before = gather(run.workspace.topology, run.workspace.inventory), problems[:1]
-        problems = document["problems"] or ["it was healthy for a moment only"]
+        problems = document["problems"] or ["the cluster did not stay healthy"]
         if document["problems"] and problems[:1] != before:
             run.emit(Step(name, f"waiting until the cluster is healthy: {problems[0]}"))
         since = (since or time.time()) if document["healthy"] else 0.0

@@ -1,4 +1,4 @@
-"""The faults of drills, and the request for the program on the node that causes each."""
+"""The faults of drills, and the request for the program on the node that injects each."""
 
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
@@ -11,7 +11,7 @@ from cluster_cli.render.workspace import Workspace
 
 Request = Mapping[str, Any]
 KEEP_RUNNING = ("ssh", "cluster-firewall")  # the control machine must reach a frozen node
-NO_POWER = "power"  # in a lab, the container engine causes this fault
+NO_POWER = "power"  # in a lab, the container engine injects this fault
 JOB_KILLED = "backup-killed"
 VRRP = 112  # its IP protocol number (RFC 5798)
 LOST_PERCENT, DELAY = 20, 100  # share of lost packets, and delay in milliseconds
@@ -22,7 +22,7 @@ NONSENSE = "this line is no valid configuration {\n"
 
 @dataclass(frozen=True)
 class Victim:
-    """The service and the node on which a fault is caused."""
+    """The service and the node on which a fault is injected."""
 
     target: DrillTarget
     host: Host
@@ -42,7 +42,7 @@ class Fault:
     Attributes:
         name: The last part of the drill's name.
         what: A description for the user, with the placeholders {node} and {unit}.
-        request: A function that returns the request for the program that causes the fault on the node.
+        request: A function that returns the request for the program that injects the fault on the node.
         applies: A function that returns whether a service can have this fault.
         not_in_lab: The reason why a container cannot have this fault, or "" if it can.
         needs_force: The reason why the fault needs --force, or "" if it does not. Such a fault either interrupts
@@ -106,7 +106,7 @@ FAULTS = (
     Fault("node-killed", "{node} loses power, and starts again", lambda _: {"fault": NO_POWER}, alerts=SILENT),
     Fault(
         "two-nodes-killed",
-        "{node} loses power, and then the node that took over",
+        "{node} loses power, and then so does the node that took over",
         lambda _: {"fault": NO_POWER},
         nodes=2,
         alerts=SILENT,
@@ -115,7 +115,7 @@ FAULTS = (
         "all-nodes-killed",
         "all nodes of the service lose power",
         lambda _: {"fault": NO_POWER},
-        needs_force="nothing works without power; it shows how the cluster starts again",
+        needs_force="the service is down until its nodes have restarted",
         nodes=0,
         alerts=SILENT,
     ),

@@ -27,7 +27,7 @@ class Observed:
         problems: The problems that remained after the drill.
         clients: The test clients with their results.
         unmeasured: The clients that did not work even before the fault, each with its error.
-        rows: For each client, the numbers of its writes that each node has.
+        rows: By client, the IDs of the writes that each node has.
         changes: The state changes of the nodes, as (time, node, description).
     """
 

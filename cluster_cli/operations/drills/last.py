@@ -10,7 +10,7 @@ from cluster_cli.runs.history import rundir
 
 RECENT = 5
 FILE = "drills.json"
-VERDICTS = {"ok": "passed", "failed": "failed"}  # by the result of a run
+VERDICTS = {"ok": "passed", "failed": "failed"}  # the verdict for each result of a run
 Row = dict[str, str]
 
 

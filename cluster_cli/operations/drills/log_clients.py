@@ -12,13 +12,13 @@ from cluster_cli.operations.drills.clients import Clients
 from cluster_cli.render.workspace import Workspace
 from cluster_cli.services.logs.service import STORE, first_sender
 
-ARRIVE_SECONDS = 120.0  # for a sender to notice that a receiver is back, and to send what it has kept
+ARRIVE_SECONDS = 120.0  # time for a sender to notice that a receiver is back, and to send its queue
 PREFIX = "records of "  # the start of a client's name
 
 
 @contextmanager
 def log_clients(workspace: Workspace, target: DrillTarget) -> Iterator[Clients]:
-    """During a drill of logs, write log records on a node that is no receiver. In other drills, do nothing."""
+    """During a drill of logs, write log records on a node that is not a receiver. In other drills, do nothing."""
     sender = first_sender(workspace.topology)
     if not target.name.startswith("logs/") or not sender:
         yield Clients({})
@@ -29,7 +29,7 @@ def log_clients(workspace: Workspace, target: DrillTarget) -> Iterator[Clients]:
 
 
 def records_on_receivers(workspace: Workspace, clients: Clients) -> dict[str, list[set[int]]]:
-    """Return the numbers of the records on each receiver by client, after they had time to arrive."""
+    """Wait for the records to arrive. Return, by client, the IDs of those that each receiver has."""
     logs = workspace.topology.logs
     receivers = [workspace.host(node) for node in (logs.nodes if logs else ())]
     return {each["name"]: arrived(receivers, each["mark"], clients) for each in clients.request.get("log", ())}

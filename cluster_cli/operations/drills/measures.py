@@ -41,7 +41,7 @@ class Measured:
 def measured(
     name: str, results: Iterable[Result], began: float, ended: float, rows: Sequence[Collection[int]] = ()
 ) -> Measured:
-    """Return what a client noticed between two Unix times. `rows` has the numbers of its writes on each node."""
+    """Return what a client noticed between two Unix times. `rows` lists the IDs of its writes, per node."""
     own = sorted(
         (result for result in results if result.client == name and result.kind != LOST),
         key=lambda result: result.at,

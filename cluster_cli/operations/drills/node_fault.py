@@ -15,7 +15,7 @@ from cluster_node.drill.fault import REFUSED
 
 
 class FaultError(ClusterError):
-    """A fault that could not be caused, or only in part."""
+    """A fault that could not be injected, or was injected only in part."""
 
 
 class ImpossibleError(FaultError):
@@ -98,7 +98,7 @@ def start(victim: Victim, request: Mapping[str, Any], seconds: float) -> float:
         why = answer.err.strip().split("\n")[-1] or f"exit code {answer.rc}"
         kind = ImpossibleError if why.startswith(REFUSED) else FaultError
         raise kind(
-            "the fault could not be caused",
+            "the fault could not be injected",
             where=victim.host.name,
             why=why.removeprefix(REFUSED),
             hint="cluster status; then run the drill again",

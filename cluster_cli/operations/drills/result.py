@@ -25,7 +25,7 @@ class Drilled:
         changes: The state changes of the nodes, as (time, node, description).
         alerts: The alerts that detected the fault.
         reasons: The reasons why the drill failed.
-        impossible: The reason why the fault could not be caused, or "" if it could.
+        impossible: The reason why the fault could not be injected, or "" if it could.
         measured: Whether a test client of the affected service was measured. It is also true if the service has no
             test clients.
     """

@@ -18,7 +18,7 @@ FILE = "data-machines.json"
 
 
 def check(workspace: Workspace, answers: Mapping[str, Mapping[str, Any]]) -> None:
-    """Record the nodes that have data. Raises ClusterError if a database would leave all of its data behind.
+    """Record the nodes that have data. Raises ClusterError if a database would lose all nodes with data.
 
     Args:
         answers: The output of on_node/databases.py by node.
@@ -47,7 +47,7 @@ def left_behind(name: str, left: Mapping[str, str]) -> ClusterError:
 
 
 def remember(workspace: Workspace, nodes: Collection[str]) -> None:
-    """Record that these nodes have the data of their databases. Lab nodes can always be asked instead."""
+    """Record that these nodes hold the data of their databases. Labs need no record: their nodes can be asked."""
     if workspace.topology.is_lab:
         return
     record = stored(workspace)

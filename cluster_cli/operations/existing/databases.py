@@ -167,10 +167,10 @@ def refuse_running_group(where: str, members: Mapping[str, Data], foreign: Seque
     running = [node for node in foreign if members[node].running and not members[node].configured]
     if len(running) > 1:
         raise ClusterError(
-            f"{phrase(running)} are a Galera group in use, which cannot get other settings one node at a time",
+            f"{phrase(running)} are a Galera group in use, which cannot be reconfigured one node at a time",
             where=where,
             why="nodes with and without TLS do not reach each other",
-            hint="nothing was changed. Remove the database from the topology, and the group goes on as it is. To "
+            hint="nothing was changed. Remove the database from the topology, and the group stays as it is. To "
             "move its data, load a dump into a new database",
         )
 

@@ -97,7 +97,7 @@ def fit(values: Sequence[float | None], ahead: int) -> Trend:
 
 def library() -> tuple[Any, Any]:
     """Return numpy and the model of statsmodels. Raises ClusterError if they are missing."""
-    os.environ.setdefault("OPENBLAS_NUM_THREADS", "1")  # threads only cost time for small matrices
+    os.environ.setdefault("OPENBLAS_NUM_THREADS", "1")  # threads only slow down work on small matrices
     try:
         import numpy
         from statsmodels.tsa.statespace.structural import UnobservedComponents
@@ -105,6 +105,6 @@ def library() -> tuple[Any, Any]:
         raise ClusterError(
             "the library for forecasts is not installed",
             why="statsmodels is optional, because it needs 380 MB",
-            hint="in a checkout: scripts/setup forecast; else: pip install 'cluster-toolkit[forecast]'",
+            hint="in a checkout: scripts/setup forecast; otherwise: pip install 'cluster-toolkit[forecast]'",
         ) from None
     return numpy, UnobservedComponents

@@ -45,7 +45,7 @@ class Reference:
 
 
 def references(text: str, node: str) -> Iterator[Reference]:
-    """Yield all references to a node, also in ranges, except for its entry in `nodes`."""
+    """Yield all references to a node, including those in ranges, except for its entry in `nodes`."""
     for found in names_in(read(text), Topology, (), ()):
         if found.path[0] != "nodes" and node in expand(found.word):
             yield found

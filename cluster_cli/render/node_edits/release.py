@@ -23,7 +23,7 @@ def set_release(text: str, release: str, others: Collection[tuple[str, str]], no
     lab = find(root, "lab")
     if lab is None:
         provider = find(root, "provider")
-        assert provider  # the topology is that of a lab
+        assert provider  # the topology describes a lab
         return with_entry(text, *provider, f"lab: {{{KEY}: {release}}}")
     settings = lab[0].entries[lab[1]].value
     current = find(settings, KEY)

@@ -68,7 +68,7 @@ def broken_links(lines: list[bytes]) -> Iterator[Fault]:
             yield Fault(n, run, f"its number is {record['n']}: records were removed, added or moved")
             return
         if record.get("previous") != before:
-            yield Fault(n - 1 or 1, "", f"record {n} has another digest for it: it was edited")
+            yield Fault(n - 1 or 1, "", f"record {n} contains a different digest of it, so it was edited")
             return
         before = chain.digest(line)
 

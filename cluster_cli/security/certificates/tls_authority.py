@@ -71,7 +71,7 @@ class TlsAuthority:
             return ""
         hint = "cluster up renews it"
         if self.root_key_is_offline():
-            hint = "bring the root's key online, then: cluster up"
+            hint = "bring the root CA's key online, then: cluster up"
         return f"the issuing CA expires on {describe(issuing.certificate).ends:%Y-%m-%d}; {hint}"
 
     def root_warning(self) -> str:

@@ -48,7 +48,7 @@ def databases_use_backup_nodes(topology: Topology) -> Iterator[Problem]:
 
 
 def a_backup_node_has_one_engine(topology: Topology) -> Iterator[Problem]:
-    """Report backup nodes for both engines, because Debian's packages of the two servers conflict."""
+    """Report backup nodes that would need both engines, whose Debian packages conflict."""
     for i, node in enumerate(topology.backup.nodes if topology.backup else ()):
         engines = {name: each.engine for name, each in databases_backed_up_by(topology, node).items()}
         if len(set(engines.values())) > 1:

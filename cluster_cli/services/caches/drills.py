@@ -25,7 +25,7 @@ def drills(topology: Topology) -> Iterator[DrillTarget]:
 
 
 def needs_force(cache: Cache) -> str:
-    """Return why nobody could write after a failure; empty if a replica takes over."""
+    """Return why writes would stop after a failure; empty if a replica takes over."""
     if len(cache.nodes) <= cache.min_replicas_to_write + 1:
         return f"its primary refuses writes without {cache.min_replicas_to_write} of its replicas"
     return too_few(cache.voters, "Sentinels")

@@ -20,7 +20,7 @@ def redis_caches(topology: Topology) -> dict[str, Cache]:
 
 @cached_per_topology
 def caches_by_node(topology: Topology) -> Mapping[str, tuple[str, Cache]]:
-    """Return the name and the cache of each node that has a server or Sentinel."""
+    """Return, by node, the name and settings of the cache whose server or Sentinel it runs."""
     return {node: (name, cache) for name, cache in redis_caches(topology).items() for node in cache.members}
 
 

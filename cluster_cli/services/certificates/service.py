@@ -24,7 +24,7 @@ CERTIFICATES = Service(
     secrets=(
         SecretDeclaration(
             TLS_ROOT,
-            "the root of all certificates of services; can be kept offline (cluster certs take-offline)",
+            "the root CA of all TLS certificates; can be kept offline (cluster certs take-offline)",
             password,
             needed=nothing,
             stages=("certificates",),

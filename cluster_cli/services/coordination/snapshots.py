@@ -40,7 +40,7 @@ def backups_are_possible(topology: Topology) -> Iterator[Problem]:
 
 
 def backup_nodes_have_no_server(topology: Topology) -> Iterator[Problem]:
-    """Report backup nodes that are members of a coordination service whose server role backup would stop."""
+    """Report backup nodes that also run a coordination service: the role `backup` would stop its server."""
     tested = {service.engine for service in topology.coordination.values() if service.backup}
     for i, node in enumerate(topology.backup.nodes if topology.backup else ()):
         for name, service in topology.coordination.items():

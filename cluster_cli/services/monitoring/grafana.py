@@ -46,7 +46,7 @@ def grafana_vars(topology: Topology, access: Access, node: str) -> Vars:
 
 
 def sources(topology: Topology, node: str) -> list[Vars]:
-    """Return the Prometheus servers. The first one is the default, and on the same node if possible."""
+    """Return the Prometheus servers. The first is the default: the local one, if the node has one."""
     address_of = traffic_addresses(topology, "management")
     monitoring_nodes = topology.monitoring.nodes if topology.monitoring else ()
     return [

@@ -39,7 +39,7 @@ def is_monitoring_node(topology: Topology, node: str) -> bool:
 
 
 def tls(prefix: str) -> Vars:
-    """Return the certificate of a program, and the authority of its clients."""
+    """Return a program's certificate, and the CA against which it verifies its clients."""
     return {f"{prefix}_certificate": folder(MONITORING), f"{prefix}_authority": AUTHORITY}
 
 

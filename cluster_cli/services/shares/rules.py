@@ -79,7 +79,7 @@ def nodes_have_ports_for_all_copies(topology: Topology) -> Iterator[Problem]:
 
 
 def shares_have_clients(topology: Topology) -> Iterator[Problem]:
-    """Report shares that nobody can use."""
+    """Report shares that no client can use."""
     for name, share in topology.shares.items():
         if not share.mount and not share.nfs:
             yield Problem(("shares", name), "no client can use this share", "add `mount`, `nfs` or both")

@@ -5,7 +5,7 @@
   room BYTES              fail if there is no room for a restored copy beside the current data
   receive < TAR           unpack a restored copy beside the current data
   received BYTES          mark the copy as complete
-  stop                    stop the server, and prevent its start, also at boot
+  stop                    stop the server, and prevent its start, even at boot
   release                 allow the server to start again
   put                     move the data aside, and use the restored copy; without one, the data directory is empty
   back                    put the previous data back, and move the restored data aside

@@ -17,7 +17,7 @@ def state(unit: str) -> str:
 
 
 def allow_start(unit: str) -> None:
-    """Allow the start of a masked unit, also at boot."""
+    """Allow the start of a masked unit, now and at boot."""
     systemctl("unmask", unit)
     systemctl("enable", unit)
     systemctl("reset-failed", unit)

@@ -13,7 +13,7 @@ def shortages(folders: Iterable[str], reserved: int) -> str:
 
 
 def shortage(folder: str, reserved: int) -> str:
-    """Return what is missing on the disk of a directory; empty if there is enough space."""
+    """Return a message if the disk of a directory is short of space; otherwise an empty text."""
     disk = os.statvfs(folder)
     free, size = disk.f_bavail * disk.f_frsize, disk.f_blocks * disk.f_frsize
     needed = min(reserved, size // MAX_RESERVED_PART)

@@ -8,7 +8,7 @@ from typing import NamedTuple
 
 DAY = 86400
 ROTATED = "%Y%m%d%H%M%S"  # `dateformat` of logrotate
-PARTS = 20  # rsyslog's current files are rotated early if they are larger than the limit divided by this number
+PARTS = 20  # a current file is rotated early when it exceeds the size limit divided by this number
 
 
 class StoredFile(NamedTuple):

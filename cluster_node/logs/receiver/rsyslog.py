@@ -44,7 +44,7 @@ class Rsyslog:
         self.process = None
 
     def reopen_files(self) -> None:
-        """Have rsyslog close files that were renamed."""
+        """Make rsyslog close the files that were renamed."""
         if self.process and self.running:
             self.process.send_signal(signal.SIGHUP)
 

@@ -1,4 +1,4 @@
-"""How much of the logs an endpoint has received. This progress is stored in a file, so it survives restarts."""
+"""The progress of sending logs to an endpoint. This progress is stored in a file, so it survives restarts."""
 
 import json
 import os

@@ -6,7 +6,7 @@ import time
 
 NAME = re.compile(r"(?P<stem>.+?)\.log(?:-(?P<rotated>\d+))?(?P<packed>\.gz)?")
 CURRENT = "~"  # sorts after all dates
-SETTLED = 2  # seconds after which a directory's modification time reveals every change
+SETTLED = 2  # after this many seconds, a directory's modification time can be trusted
 
 
 class StoredLogs:

@@ -24,7 +24,7 @@ from cluster_node.replication.mariadb import relay_log
 from cluster_node.replication.settings import read_settings
 
 SOURCE_SECONDS = 20  # how long to wait for the source to answer
-STUCK_SECONDS = 30  # time without new changes after which the source is given up
+STUCK_SECONDS = 30  # the source is considered lost after this time without new changes
 
 
 def resume(server: Server, source: ReplicaStatus) -> str:

@@ -36,7 +36,7 @@ def drill(folder: Path, *words: str) -> Result:
 
 def test_the_list_says_why_a_drill_cannot_run(folder: Path) -> None:
     rows = {row["drill"]: row for row in json.loads(drill(folder, "-o", "json").output)["drills"]}
-    assert "without power" in rows["database/main/all-nodes-killed"]["needs_force"]
+    assert "the service is down" in rows["database/main/all-nodes-killed"]["needs_force"]
     assert "share the clock" in rows["database/main/clock-wrong"]["impossible"]
 
 
@@ -44,7 +44,7 @@ def test_the_list_says_why_a_drill_cannot_run(folder: Path) -> None:
 def test_only_one_choice_is_accepted(folder: Path, words: tuple[str, ...]) -> None:
     done = drill(folder, *words)
     assert isinstance(done.exception, ClusterError)
-    assert "exclude each other" in done.exception.what
+    assert "use only one of" in done.exception.what
 
 
 def test_random_drills_differ_without_a_seed(folder: Path, monkeypatch: pytest.MonkeyPatch) -> None:

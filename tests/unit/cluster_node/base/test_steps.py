@@ -36,7 +36,12 @@ def test_the_result_is_json(monkeypatch: pytest.MonkeyPatch, capsys: pytest.Capt
 
 @pytest.mark.parametrize(
     ("words", "reason"),
-    [((), "usage"), (("other",), "usage"), (("refuse",), "no majority"), (("fail",), "its server: access denied")],
+    [
+        ((), "usage"),
+        (("other",), "usage"),
+        (("refuse",), "no majority"),
+        (("fail",), "the database server reported: access denied"),
+    ],
 )
 def test_a_failure_has_a_reason(monkeypatch: pytest.MonkeyPatch, words: tuple[str, ...], reason: str) -> None:
     with pytest.raises(SystemExit, match=f"^{reason}$"):

@@ -106,7 +106,7 @@ def test_pending_reboots_are_no_problem_but_shown() -> None:
     answer = system(Outcome(0, "0.5\n99.1\n 12%\nreboot\n", ""))
     lines = shown(document(web1=answer, web2=answer))
     assert lines[0].startswith("shop is healthy")
-    assert "need a reboot of web1, web2" in lines[1]
+    assert "reboot web1, web2" in lines[1]
 
 
 def test_the_next_command_of_several_problems_is_shown_once() -> None:

@@ -198,7 +198,7 @@ def test_backups_that_wait_for_a_restore_are_not_continued(
     monkeypatch.setattr(moved_repository, "WAITING", str(tmp_path))
     moved_repository.refuse_waiting("main")
     (tmp_path / "main").touch()
-    with pytest.raises(BusyError, match="waits to be restored"):
+    with pytest.raises(BusyError, match="has not been restored yet"):
         moved_repository.refuse_waiting("main")
     moved_repository.allow_backups("main")
     moved_repository.allow_backups("main")

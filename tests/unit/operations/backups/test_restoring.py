@@ -52,7 +52,7 @@ def test_several_matching_statements_are_shown(
     [
         ([], RestoreRequest("main"), "no statement matches"),
         ([{**ROW, "before": ""}], RestoreRequest("main"), "there is no backup from before the statement"),
-        ([ROW], RestoreRequest("main", at="1-1-1"), "--before-query excludes --at and --backup"),
+        ([ROW], RestoreRequest("main", at="1-1-1"), "--before-query conflicts with --at and --backup"),
     ],
 )
 def test_an_ambiguous_statement_is_refused(

@@ -73,7 +73,7 @@ def test_transactions_that_were_rolled_back_failed() -> None:
 
 
 def test_other_output_is_an_error() -> None:
-    with pytest.raises(ClusterError, match="another form"):
+    with pytest.raises(ClusterError, match="unexpected format"):
         sysbench.measured("")
 
 

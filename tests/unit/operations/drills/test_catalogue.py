@@ -83,7 +83,7 @@ def test_a_database_that_needs_an_operator_is_refused_without_force() -> None:
         refuse(one, force=False)
     assert "cluster failover" in caught.value.why
     refuse(one, force=True)
-    with pytest.raises(ClusterError, match="would survive none of its drills") as caught:
+    with pytest.raises(ClusterError, match="would not survive any drill") as caught:
         chosen(replication, ["database/main"], None, 1)
     assert "cluster failover" in caught.value.why
 

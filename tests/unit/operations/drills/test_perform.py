@@ -1,4 +1,4 @@
-"""A drill whose fault could not be caused completely ends the series unless the cluster is healthy."""
+"""A drill whose fault could not be injected completely ends the series unless the cluster is healthy."""
 
 from pathlib import Path
 from types import SimpleNamespace
@@ -36,7 +36,7 @@ def test_the_cluster_must_be_healthy_also_without_the_whole_fault(
     kind: type[FaultError], problems: list[str], tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     def refuse(*_: object) -> None:
-        raise kind("the fault could not be caused", where="a", why="no netem")
+        raise kind("the fault could not be injected", where="a", why="no netem")
 
     monkeypatch.setattr(drill, "observe", refuse)
     monkeypatch.setattr(drill, "gather", lambda *_: {"healthy": not problems, "problems": problems})

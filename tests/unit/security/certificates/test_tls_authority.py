@@ -89,7 +89,7 @@ def test_the_warning_asks_for_the_root_key_only_if_it_is_offline(
     monkeypatch.setattr(tls_authority, "now", lambda: NOW + ISSUING_LIFE * 0.7)
     assert authority.warning().endswith("; cluster up renews it")
     offline_root.take_offline(authority, tmp_path / "root.key", PASSPHRASE)
-    assert "bring the root's key online" in authority.warning()
+    assert "bring the root CA's key online" in authority.warning()
 
 
 def test_the_root_can_be_replaced_two_years_before_it_expires(

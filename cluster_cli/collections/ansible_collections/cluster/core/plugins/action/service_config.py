@@ -71,7 +71,7 @@ class ActionModule(ActionBase):  # type: ignore[misc]
                 return self._not_changed(failed[0])
             if self._task.args.get("canary") and messages.senders("succeeded"):
                 fcntl.flock(lock, fcntl.LOCK_UN)
-            verdict = "failed"  # also if the connection is lost, which raises an exception
+            verdict = "failed"  # even if the connection is lost, which raises an exception
             try:
                 result = self._call(task_vars)
                 verdict = "failed" if result.get("failed") or result.get("unreachable") else "succeeded"

@@ -17,7 +17,7 @@ short_description: Return a program for nodes, with the modules that it imports
 description:
   - Returns the files of a program of the Python package C(cluster_node), for C(cluster.core.managed_files).
   - A program is a module with the function C(main), which may return an exit code.
-  - The files are the module and all modules of C(cluster_node) that it imports, also inside functions. They are
+  - The files are the module and all modules of C(cluster_node) that it imports, even inside functions. They are
     started by C(python3 -IB PATH).
   - A program that imports no other module of C(cluster_node) is installed as one file, and any other program as a
     directory. If you add the first such import to a program, give the program a new path, because a directory

@@ -1,4 +1,4 @@
-"""Enter the TCP connections that a machine opened before it had a firewall into the kernel's connection table.
+"""Register TCP connections with the kernel's connection tracking if they were opened before the firewall.
 
 Connection tracking starts with the first rules. If the next packet of an older connection comes from the server,
 it counts as a new connection to a closed port, and is dropped. A client that only listens, such as a database
@@ -24,7 +24,7 @@ SECONDS = 432000  # the kernel's default for established connections
 
 
 def track(module: AnsibleModule) -> None:
-    """Enter all outgoing connections. The kernel refuses those that it already tracks."""
+    """Register all outgoing connections. The kernel refuses those that it already tracks."""
     rc, out, err = module.run_command(["ss", "--no-header", "--tcp", "--numeric", "--all"])
     try:
         with socket.socket(socket.AF_NETLINK, socket.SOCK_RAW, NETLINK_NETFILTER) as kernel:

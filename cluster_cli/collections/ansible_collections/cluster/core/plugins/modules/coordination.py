@@ -8,7 +8,7 @@ from ansible.module_utils.basic import AnsibleModule
 
 DOCUMENTATION = r"""
 module: coordination
-short_description: Let a node vote in an etcd or ZooKeeper cluster
+short_description: Make a node a voting member of an etcd or ZooKeeper cluster
 description:
   - A node with data continues. Nodes without data join the running cluster as new members, one at a time.
   - Members that are no longer in C(members) are replaced, or removed once all other members vote.

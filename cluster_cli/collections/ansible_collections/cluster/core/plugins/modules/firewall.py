@@ -229,7 +229,7 @@ def load(module):
 
 
 def confirm(module):
-    """Keep the loaded rules, also after a reboot."""
+    """Keep the loaded rules, even after a reboot."""
     with rollback_timer.locked(firewall_rollback.LOCK):
         if firewall_rollback.active_token() != module.params["token"]:
             module.fail_json(

@@ -68,7 +68,7 @@ usage: {description: How much clients use the server., type: int, returned: for 
 NAME_CASE = "lower_case_table_names"
 NAME_CASE_AND_TABLES = """SELECT @@lower_case_table_names, EXISTS (SELECT 1 FROM information_schema.tables
 WHERE table_schema NOT IN ('mysql', 'sys', 'information_schema', 'performance_schema'))"""
-ERROR_LOG = "/var/log/mysql/error.log"  # of MySQL; MariaDB writes to the journal
+ERROR_LOG = "/var/log/mysql/error.log"  # MySQL's log; MariaDB writes to the journal
 MAX_ERRORS = 4
 
 

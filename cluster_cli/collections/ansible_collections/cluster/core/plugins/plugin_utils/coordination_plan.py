@@ -23,7 +23,7 @@ class NodeState(NamedTuple):
 
 
 class UnknownStateError(Exception):
-    """A node that did not answer may have the data."""
+    """Raised if a node that did not answer may have the data."""
 
 
 def is_new(states: Mapping[str, NodeState], members: Sequence[str]) -> bool:

@@ -7,7 +7,7 @@ from typing import Any
 
 
 class UnknownPrimaryError(Exception):
-    """A missing node may have the data of the cache."""
+    """Raised if a node that did not answer may have the data of the cache."""
 
 
 def first_primary(states: Mapping[str, Mapping[str, Any]], servers: Mapping[str, str]) -> str:

@@ -55,7 +55,7 @@ class GuardedChange(ActionBase):  # type: ignore[misc]
                 return {"failed": True, "msg": msg}
             if messages.senders("succeeded"):
                 fcntl.flock(lock, fcntl.LOCK_UN)
-            verdict = "failed"  # also if the connection is lost, which raises an exception
+            verdict = "failed"  # even if the connection is lost, which raises an exception
             try:
                 result = self._load_and_confirm(task_vars)
                 verdict = "failed" if result.get("failed") else "succeeded"
