@@ -63,8 +63,9 @@ def drain(context: click.Context, /, nodes: tuple[str, ...], **options: Any) -> 
     """Stop sending new requests to NODE, for example to repair it. Its load balancing weight is kept.
 
     Requests that have begun are completed. Clients that have a sticky session on the node
-    continue to use it. A drained load balancer gives its virtual IPs to another one, which ends
-    open connections. The node stays drained until `cluster node undrain`.
+    continue to use it. A drained load balancer gives its virtual IPs to another one, after open
+    connections had two seconds to finish. New ones wait meanwhile.
+    The node stays drained until `cluster node undrain`.
 
     The command refuses to drain a node that takes the writes of a database or cache, or
     the last node of a service that still serves clients.

@@ -9,6 +9,7 @@ import click
 from cluster_cli.base.confirmation import confirm_name
 from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.commands.node_changes import Options, Result, apply_topology, finish, show_difference
+from cluster_cli.commands.node_traffic import give_addresses_away
 from cluster_cli.commands.show.run import show_errors
 from cluster_cli.commands.show.undone import show_undone
 from cluster_cli.operations.down import remove_from_machines
@@ -50,6 +51,7 @@ def remove_nodes(nodes: Sequence[str], options: Options) -> int:
     lost = [what for node in nodes for what in losses(workspace.topology, node)] if lab else []
     confirm_name(" ".join(nodes), consequence(silent, lost, lab=lab), options.yes)
     result.remaining = {node: workspace.host(node).units for node in silent}
+    give_addresses_away(workspace, nodes, options)
     if not has_to_retire(workspace.topology, nodes) or retire(workspace, nodes, silent, options, result):
         write(options, nodes)
         apply_topology(options, result, removed=nodes)

@@ -12,6 +12,7 @@ from cluster_cli.commands.node_changes import DRAINED, Options
 from cluster_cli.commands.show.run import show_errors
 from cluster_cli.operations.existing.consent import Consent
 from cluster_cli.operations.nodes_in_use import refuse_idle
+from cluster_cli.operations.status.gather import gather
 from cluster_cli.operations.topology_change import Refusal, change
 from cluster_cli.operations.upgrade import progress
 from cluster_cli.render.node_edits.settings import set_value
@@ -55,6 +56,16 @@ def without_traffic(workspace: Workspace, nodes: Sequence[str]) -> Workspace | N
 def drain(text: str, node: str) -> str:
     """Return the text of a topology with a drained node."""
     return set_value(text, node, DRAINED, "true")
+
+
+def give_addresses_away(workspace: Workspace, nodes: Sequence[str], options: Options) -> None:
+    """Drain those of the nodes that hold a virtual IP, so that their open requests are answered."""
+    if not {*nodes} & {host.name for host in workspace.inventory.group("keepalived")}:
+        return
+    addresses = gather(workspace.topology, workspace.inventory)["virtual_ips"].values()
+    holders = [node for node in nodes if any(node in row["holders"] for row in addresses)]
+    if holders and (drained := without_traffic(workspace, holders)):
+        direct_traffic(drained, options)
 
 
 def direct_traffic(workspace: Workspace, options: Options) -> None:

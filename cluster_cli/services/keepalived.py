@@ -67,12 +67,17 @@ def instance(topology: Topology, balancer: LoadBalancer, name: str, vip: Virtual
     """Return the VRRP instance of a virtual IP on a node."""
     network, own = vrrp_network(topology, vip), address_texts(topology, "service")[node]
     address_of = {other: str(address) for other, address in network.addresses.items()} if network else {}
+    priorities = {
+        each: priority(balancer, vip, each, drained=topology.nodes[each].drained) for each in balancer.nodes
+    }
+    ahead = [other for other in balancer.nodes if priorities[other] > priorities[node]]
     return {
         "name": name,
         "router_id": virtual_router_id(vip),
-        "priority": priority(balancer, vip, node, drained=topology.nodes[node].drained),
+        "priority": priorities[node],
         "virtual_address": f"{vip.address}/{prefix_length(topology, vip)}",
         "peers": [address_of[other] for other in balancer.nodes if other != node],
+        **({"ahead": ahead} if ahead else {}),
         **({"address": address_of[node]} if address_of[node] != own else {}),
         **({"interface": vip.interface} if vip.interface else {}),
         **({"config": vip.config} if vip.config else {}),

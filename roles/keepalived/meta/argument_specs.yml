@@ -35,6 +35,10 @@ argument_specs:
             elements: str
             required: true
             description: Addresses of the other nodes of the instance.
+          ahead:
+            type: list
+            elements: str
+            description: Inventory names of the nodes with a higher priority. Open requests finish before they get the address.
           address:
             type: str
             description: This node's address for the instance, if it is not keepalived_address.

@@ -24,3 +24,4 @@
       - path: /etc/keepalived/keepalived.conf
         content: "{{ lookup('cluster.core.template', 'keepalived.conf.j2') }}"
         validate: "{{ __keepalived_library }}/check-config %s"
+  register: __keepalived_written

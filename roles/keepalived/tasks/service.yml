@@ -1,4 +1,12 @@
 ---
+# Without preemption, the restart below would move the addresses, so they move before it.
+- name: Prepare to hand over addresses
+  ansible.builtin.command:
+    argv: "{{ [__keepalived_library ~ '/hand-over', 'keep' if keepalived_preempt else 'move'] + __keepalived_leaving }}"
+  register: __keepalived_held
+  changed_when: false # it leaves nothing behind
+  when: __keepalived_leaving | length > 0
+
 - name: Run keepalived with this configuration
   cluster.core.service_config:
     service: keepalived
@@ -10,3 +18,9 @@
     healthy: "{{ __keepalived_healthy }}"
     helpers: ["{{ __keepalived_library }}"]
     in_use: "{{ __keepalived_in_use }}"
+
+- name: Hand over addresses when their open requests are answered
+  ansible.builtin.command:
+    argv: "{{ [__keepalived_library ~ '/hand-over', 'move'] + __keepalived_leaving }}"
+  changed_when: false # the reload that causes the move is the change
+  when: keepalived_preempt and __keepalived_held['stdout'] | default('') | length > 0

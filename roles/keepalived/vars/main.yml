@@ -2,6 +2,7 @@
 __keepalived_packages: [keepalived]
 __keepalived_user: keepalived_script
 __keepalived_library: /usr/local/lib/keepalived
+__keepalived_config: /etc/keepalived/keepalived.conf
 
 # Directory of the track files. It is not /run itself, because keepalived watches the whole directory of a track file.
 __keepalived_track_files: /run/keepalived-follow
@@ -45,7 +46,7 @@ __keepalived_helper_files: >-
         {'path': '/etc/sysctl.d/60-keepalived.conf', 'content': 'net.ipv4.ip_nonlocal_bind = 1\n'},
         {'path': __keepalived_drop_in, 'content': lookup('cluster.core.template', 'keepalived-drop-in.conf.j2')},
         {'path': __keepalived_sandbox, 'content': lookup('cluster.core.template', 'sandbox.conf.j2')}] -%}
-  {%- for name in ['follow', 'prepare', 'check-url', 'check-servers', 'check-config', 'notify'] -%}
+  {%- for name in ['follow', 'prepare', 'check-url', 'check-servers', 'check-config', 'notify', 'hand-over', 'priority-files'] -%}
   {%-   set _ = files.append({'path': __keepalived_library ~ '/' ~ name, 'mode': '0755',
                               'content': lookup('cluster.core.template', name ~ '.sh.j2')}) -%}
   {%- endfor -%}
@@ -55,6 +56,21 @@ __keepalived_helper_files: >-
                               'state': 'present' if service == keepalived_service else 'absent'}) -%}
   {%- endfor -%}
   {{ files }}
+
+# The instances whose address this node gives to another one if it holds it. With an interval of more than a second, new
+# connections would have to wait too long.
+__keepalived_leaving: >-
+  {%- set names = [] -%}
+  {%- for instance in keepalived_instances if keepalived_advert_ms <= 1000 -%}
+  {%-   set ahead = instance['ahead'] | default([]) -%}
+  {%-   set drained_now = keepalived_drained and __keepalived_written is changed -%}
+  {%-   if (drained_now and ahead) or (keepalived_preempt and ahead | intersect(ansible_play_hosts)) -%}
+  {%-     set _ = names.append(instance['name']) -%}
+  {%-   endif -%}
+  {%- endfor -%}
+  {{ names }}
+# Whether the holder moves an address with the state FAULT. A lower priority takes 3 to 4 intervals, and needs preemption.
+__keepalived_resigns: "{{ not keepalived_preempt or keepalived_advert_ms > 200 }}"
 
 # Succeeds if the node holds a virtual IP.
 __keepalived_in_use: grep -qsx MASTER {{ __keepalived_states }}/*

@@ -1,0 +1,115 @@
+"""The virtual IP moves between two load balancers many times, and no request fails."""
+
+import http.client
+import os
+import threading
+from collections.abc import Iterator
+from dataclasses import dataclass, field
+
+import pytest
+
+from .conftest import Stack, running
+from .support.client import Load, get
+from .support.command import cluster
+from .support.data_tier import only_in_drills
+
+pytestmark = only_in_drills
+
+ADDRESS = "10.89.210.100"
+TOPOLOGY = """\
+name: ch-drains
+provider: podman
+lab: {{release: {release}}}
+network: {{subnet: 10.89.210.0/24}}
+nodes:
+  lb1: {{}}
+  lb2: {{}}
+  web1: {{}}
+load_balancers:
+  edge:
+    engine: {engine}
+    nodes: [lb1, lb2]
+    virtual_ips: [{{address: 10.89.210.100, prefer: lb1}}]
+    vrrp: {{preempt: {preempt}}}
+    frontends: {{shop: {{bind: 80, backend: shop}}}}
+    backends: {{shop: {{nodes: [web1], port: 8080}}}}
+web:
+  shop: {{nodes: [web1], port: 8080}}
+"""
+CASES = {
+    "haproxy": {"engine": "haproxy", "preempt": "true", "release": "trixie"},
+    "nginx without preemption": {"engine": "nginx", "preempt": "false", "release": "bookworm"},
+}
+DRAINS = 10
+SLOW_SECONDS = 0.3
+
+
+def slow_get(address: str, timeout: float) -> tuple[int, str]:
+    """Send a request some time after connecting, so that the client nearly always has an open connection."""
+    connection = http.client.HTTPConnection(address, 80, timeout=timeout)
+    try:
+        connection.connect()
+        threading.Event().wait(SLOW_SECONDS)
+        return ask(connection)
+    finally:
+        connection.close()
+
+
+def ask(connection: http.client.HTTPConnection) -> tuple[int, str]:
+    """Send a request, and return its status and the node that answered."""
+    connection.request("GET", "/")
+    answer = connection.getresponse()
+    answer.read()
+    return answer.status, answer.headers.get("X-Served-By", "")
+
+
+@dataclass
+class Persistent:
+    """A client that uses its connection until the server announces its end, and repeats no request."""
+
+    connection: http.client.HTTPConnection = field(default_factory=lambda: http.client.HTTPConnection(ADDRESS, 80))
+
+    def get(self, _address: str, timeout: float) -> tuple[int, str]:
+        """Send a request, like the function `get`."""
+        self.connection.timeout = timeout
+        try:
+            return ask(self.connection)
+        except (OSError, http.client.HTTPException):
+            self.connection.close()
+            raise
+
+
+@pytest.fixture(params=CASES)
+def pair(request: pytest.FixtureRequest, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Stack]:
+    """Return a lab with two load balancers."""
+    with running(tmp_path_factory.mktemp("drains"), TOPOLOGY.format(**CASES[request.param])) as stack:
+        yield stack
+
+
+def move(stack: Stack) -> int:
+    """Drain and undrain the holder of the virtual IP. Return how often the address moved."""
+    holders = [stack.holder(ADDRESS)]
+    for verb in ("drain", "undrain"):
+        done = cluster("node", verb, holders[0], "-C", stack.folder, "-o", "json")
+        assert done.code == 0, done
+        holders.append(stack.holder(ADDRESS))
+    assert holders[1] != holders[0]
+    return 1 + (holders[2] != holders[1])
+
+
+def test_no_request_fails_when_the_address_moves(pair: Stack) -> None:
+    pair.settle()
+    with (
+        Load(ADDRESS, clients=4, get=get, pause=0.1) as short,
+        Load(ADDRESS, clients=4, get=slow_get, pause=0.01) as slow,
+        Load(ADDRESS, clients=1, get=Persistent().get, pause=0.1) as persistent,
+    ):
+        moves = sum(move(pair) for _ in range(DRAINS))
+    for name, load in (("short", short), ("slow", slow), ("persistent", persistent)):
+        print(f"{moves} moves, {name} connections: {sum(load.good.values())} pages, {len(load.bad)} failed")
+    print(f"load average {os.getloadavg()[1]:.0f}")
+    assert not short.bad + slow.bad
+    if pair.workspace.topology.load_balancers["edge"].engine == "haproxy":  # nginx closes idle ones unannounced
+        assert not persistent.bad
+    again = cluster("up", pair.folder, "--no-verify", "-o", "json")
+    assert (again.code, again.json["changed"]) == (0, 0), again
