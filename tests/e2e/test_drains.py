@@ -17,7 +17,7 @@ pytestmark = only_in_drills
 
 ADDRESS = "10.89.210.100"
 TOPOLOGY = """\
-name: ch-drains
+name: e2e-drains
 provider: podman
 lab: {{release: {release}}}
 network: {{subnet: 10.89.210.0/24}}
