@@ -23,13 +23,16 @@ for folder in ("/etc/sysctl.d", "/run/sysctl.d", "/usr/lib/sysctl.d"):
             print(*re.findall(r"^-?([a-z][^=]*[^ =]) *=", path.read_text(), re.MULTILINE), sep="\\n")
 """
 # Prints the settings of automatic updates, their next start in local time, and the limit of core dumps.
+# While updates run, the timer has no next start, so the minute of the current one is used.
 SYSTEMD = """
 import json, time
 from cluster_cli.nodes.systemd import BUS, OBJECT, ask, get, properties
 wanted = "Unit.ActiveState", "Unit.UnitFileState", "Timer.RandomizedDelayUSec", "Timer.Persistent"
-timer, = properties(["apt-daily-upgrade.timer"], [*wanted, "Timer.NextElapseUSecRealtime"])
+times = "Timer.NextElapseUSecRealtime", "Timer.LastTriggerUSec", "Unit.SubState"
+timer, = properties(["apt-daily-upgrade.timer"], [*wanted, *times])
 service, = properties(["apt-daily-upgrade.service"], ["Service.TimeoutStartUSec"])
-next = timer.pop("NextElapseUSecRealtime") / 1e6
+next, last, state = (timer.pop(name.partition(".")[2]) for name in times)
+next = (last // 60e6 * 60e6 if state == "running" else next) / 1e6
 print(json.dumps({
     "timer": timer,
     "next": next,
