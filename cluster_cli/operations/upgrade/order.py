@@ -39,4 +39,4 @@ def effects(topology: Topology, document: Mapping[str, Any], node: str) -> Itera
             yield f"the writes of {group.name} move to another node, and clients connect again"
     for group in members:
         for address in group.held(document, node):
-            yield f"{address} moves to another node, which ends open connections"
+            yield f"{address} moves to another node, which ends long-lived connections"

@@ -59,7 +59,7 @@ def test_the_plan_shows_versions_order_and_effects(tmp_path: Path) -> None:
         "2. lb1: 1 package",
         "     openssl  3.0.15 -> 3.0.17",
         "     on hold: haproxy stays at 2.6.12-1",
-        "     clients: 10.89.44.100 moves to another node, which ends open connections",
+        "     clients: 10.89.44.100 moves to another node, which ends long-lived connections",
         "point of no return: none; the package mirrors still have the old versions",
     ]
 

@@ -89,7 +89,7 @@ def test_effects_and_losses_are_listed_for_each_node() -> None:
     document = status_document(TOPOLOGY)
     found = {node: [*effects(TOPOLOGY, document, node), *losses(TOPOLOGY, node)] for node in TOPOLOGY.nodes}
     assert {node: texts for node, texts in found.items() if texts} == {
-        "lb1": ["10.89.44.100 moves to another node, which ends open connections"],
+        "lb1": ["10.89.44.100 moves to another node, which ends long-lived connections"],
         "web1": ["cache pages loses its content on web1", "the content of cache pages on web1"],
         "web2": ["cache pages loses its content on web2", "the content of cache pages on web2"],
         "db1": ["the writes of main move to another node, and clients connect again"],

@@ -19,7 +19,7 @@ def test_effects_on_clients_are_listed() -> None:
         "the writes of main move to another node, and clients connect again"
     ]
     assert list(effects(TOPOLOGY, state, "lb1")) == [
-        f"{ADDRESS} moves to another node, which ends open connections"
+        f"{ADDRESS} moves to another node, which ends long-lived connections"
     ]
 
 
