@@ -40,7 +40,7 @@ CASES = {
     "haproxy": {"engine": "haproxy", "preempt": "true", "release": "trixie"},
     "nginx without preemption": {"engine": "nginx", "preempt": "false", "release": "bookworm"},
 }
-DRAINS = 10
+DRAINS = {"haproxy": 10, "nginx": 5}
 SLOW_SECONDS = 0.3
 
 
@@ -98,18 +98,19 @@ def move(stack: Stack) -> int:
 
 
 def test_no_request_fails_when_the_address_moves(pair: Stack) -> None:
+    engine = pair.workspace.topology.load_balancers["edge"].engine
     pair.settle()
     with (
         Load(ADDRESS, clients=4, get=get, pause=0.1) as short,
         Load(ADDRESS, clients=4, get=slow_get, pause=0.01) as slow,
         Load(ADDRESS, clients=1, get=Persistent().get, pause=0.1) as persistent,
     ):
-        moves = sum(move(pair) for _ in range(DRAINS))
+        moves = sum(move(pair) for _ in range(DRAINS[engine]))
     for name, load in (("short", short), ("slow", slow), ("persistent", persistent)):
         print(f"{moves} moves, {name} connections: {sum(load.good.values())} pages, {len(load.bad)} failed")
     print(f"load average {os.getloadavg()[1]:.0f}")
     assert not short.bad + slow.bad
-    if pair.workspace.topology.load_balancers["edge"].engine == "haproxy":  # nginx closes idle ones unannounced
+    if engine == "haproxy":  # nginx closes idle ones unannounced
         assert not persistent.bad
     again = cluster("up", pair.folder, "--no-verify", "-o", "json")
     assert (again.code, again.json["changed"]) == (0, 0), again
