@@ -36,6 +36,9 @@
 - name: Set up databases
   ansible.builtin.import_playbook: database.yml
 
+- name: Connect the sites of databases
+  ansible.builtin.import_playbook: sites.yml
+
 - name: Run caches
   ansible.builtin.import_playbook: caches.yml
 

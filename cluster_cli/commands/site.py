@@ -2,7 +2,7 @@
 
 import click
 
-from cluster_cli.commands import site_link
+from cluster_cli.commands import site_changes, site_link
 
 
 @click.group(name="site", short_help="Move databases between sites, or cut a lab's site off.")
@@ -10,10 +10,18 @@ def command() -> None:
     """Work with the sites of a cluster. A site consists of the nodes that have the same `site` in the topology.
 
     \b
+    cluster site switch west               move the writes of databases to west, without a loss
+    cluster site promote west              let west take the writes after the other site was lost
+    cluster site rejoin east               let east follow again, and save its extra writes
+    cluster site writes east               show those writes
     cluster site cut west                  in a lab: drop all packets to and from other sites
     cluster site reconnect                 end the cut
     """
 
 
+command.add_command(site_changes.switch)
+command.add_command(site_changes.promote)
+command.add_command(site_changes.rejoin)
+command.add_command(site_changes.writes)
 command.add_command(site_link.cut)
 command.add_command(site_link.reconnect)

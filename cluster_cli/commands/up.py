@@ -197,10 +197,12 @@ def rebuild_cluster(
     from cluster_cli.commands.show.run import show_outcome
     from cluster_cli.operations.backups import rebuild, recovery_sheet, s3
     from cluster_cli.operations.existing import data_machines
+    from cluster_cli.operations.sites import new_sites
     from cluster_cli.operations.up import CONTACT, VERIFY, planned, up, verify_run
     from cluster_cli.render.stages import stages_for
     from cluster_cli.runs.outcome import write_report
     from cluster_cli.runs.run import recorded
+    from cluster_cli.topology.site_pairs import pairs
 
     in_bucket = store.startswith(s3.SCHEME)
     if in_bucket:
@@ -232,7 +234,11 @@ def rebuild_cluster(
         outcome = up(run, verifying=False, reached=partial(rebuild.install_repository, rebuilt), consent=consent)
         run.code = outcome.code
     if outcome.done:
+        new_sites.activate_for_restore(workspace, rebuild.repository_databases(rebuilt))
         rebuild.print_results(rebuild.restore(rebuilt, plain))
+    if outcome.done and pairs(workspace.topology):
+        with recorded(workspace, "site-rejoin", [new_sites.STAGE], arguments={}, plain=plain) as copying:
+            new_sites.fill_empty_sites(copying, workspace.topology.nodes)
     if outcome.done and verifying:
         with recorded(workspace, "verify", [VERIFY], arguments={}, plain=plain, detail=detail) as run:
             outcome.verified = verify_run(run)

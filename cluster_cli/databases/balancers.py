@@ -10,10 +10,12 @@ from contextlib import contextmanager
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.base.haproxy import haproxy_servers, table_server
 from cluster_cli.base.outcome import Outcome
+from cluster_cli.databases.active_site import wake_site
 from cluster_cli.databases.live import Live
 from cluster_cli.databases.old_connections import close_old_connections
 from cluster_cli.databases.plan import refused
 from cluster_cli.services.database.frontends import WRITE
+from cluster_cli.topology.site_pairs import first_site, writer_candidates
 
 # While this file exists and is recent, the node's health check for writes fails (see roles/doorbell).
 LEAVING = "/run/cluster-leaving"
@@ -22,14 +24,15 @@ KEY = 1  # the key of the stick table's only entry (roles/haproxy has `stick on 
 
 def write_backend(live: Live) -> str:
     """Return the name of the backend for writes, which is also the name of its stick table."""
-    return f"{live.name}-{WRITE}"
+    return f"{first_site(live.workspace.topology, live.name)}-{WRITE}"
 
 
 def writer(live: Live) -> str | None:
     """Return the node to which all reachable load balancers send writes; None if they do not agree."""
     backend = write_backend(live)
     tables = live.ask_balancers(f"show table {backend}").values()
-    nodes = {table_server(Outcome(0, text, ""), backend, live.nodes) for text in tables} - {None}
+    servers = writer_candidates(live.workspace.topology, live.name)
+    nodes = {table_server(Outcome(0, text, ""), backend, servers) for text in tables} - {None}
     return nodes.pop() if len(nodes) == 1 else None
 
 
@@ -73,9 +76,12 @@ def send_writes(live: Live, to: str, before: str | None = None) -> None:
     """Send all writes to the node `to`, and close the sessions of `before`, the previous primary.
 
     The servers' health is set by hand, so that the change does not wait for the next health check, which will
-    confirm it. Raises ClusterError if the load balancers do not agree afterwards.
+    confirm it. Raises ClusterError if the load balancers do not agree afterwards. With two sites, this
+    waits until the node is writable, and does nothing at the site that follows.
     """
-    backend, number = write_backend(live), live.nodes.index(to) + 1
+    if not wake_site(live, to):
+        return
+    backend, number = write_backend(live), writer_candidates(live.workspace.topology, live.name).index(to) + 1
     health = [f"set server {backend}/{before} health down"] if before else []
     health += [f"set server {backend}/{to} health up"]
     move = [f"clear table {backend} key {KEY}", f"set table {backend} key {KEY} data.server_id {number}"]

@@ -1,5 +1,6 @@
 """Block all writes of applications to a database."""
 
+from cluster_cli.databases.active_site import refuse_passive
 from cluster_cli.databases.fence_file import write_fence
 from cluster_cli.databases.live import Live
 from cluster_cli.databases.modes import mode_of
@@ -8,6 +9,7 @@ from cluster_cli.databases.plan import Plan, refused
 
 def make_plan(live: Live) -> Plan:
     """Return the plan. Raises ClusterError if a node is unreachable, or if a group has no primary."""
+    refuse_passive(live, f"{live.name} cannot be fenced")
     state = mode_of(live).writes.check_block(live)
     if state.silent:
         what = f"{', '.join(state.silent)} is unreachable and could return writable"

@@ -12,6 +12,7 @@ from cluster_cli.nodes import ssh
 from cluster_cli.render.workspace import Workspace
 from cluster_cli.services.database.sql import CLIENT_COMMANDS
 from cluster_cli.topology.databases import Database
+from cluster_cli.topology.site_pairs import balancers_of
 
 CLIENTS = {engine: f"{program} -BN --raw" for engine, program in CLIENT_COMMANDS.items()}
 ADMIN_SOCKET = "socat -t 2 stdio /run/haproxy/admin.sock"
@@ -91,9 +92,10 @@ class Live:
         return {node: future.result() for node, future in futures.items()}
 
     def balancers(self) -> tuple[Host, ...]:
-        """Return the nodes of the load balancer of this database."""
-        balancer = self.workspace.topology.load_balancers.get(self.database.through or "")
-        return tuple(self.host(node) for node in balancer.nodes) if balancer else ()
+        """Return the nodes of the load balancers of this database, at both of its sites."""
+        topology = self.workspace.topology
+        balancers = (topology.load_balancers[name] for name in balancers_of(topology, self.name))
+        return tuple(self.host(node) for balancer in balancers for node in balancer.nodes)
 
     def ask_balancers(self, *commands: str) -> dict[str, str]:
         """Send commands to all load balancers (haproxy's management guide, section 9.3); return their answers."""

@@ -65,14 +65,14 @@ class Result:
         )
 
 
-def operate(cluster: Path, request: Request) -> Result:
-    """Execute a command on a database, and return its result.
+def operate(cluster: Path, request: Request, module: Operation | None = None) -> Result:
+    """Execute a command on a database, and return its result. `module` has the command if this package does not.
 
     Raises ClusterError: exit 2 for an unknown database, 1 for a refused command (nothing was changed), 75 while
     another run is active.
     """
     workspace = Workspace.open(cluster)
-    live, command = target(workspace, request)
+    live, command = target(workspace, request, module)
     name = live.name
     plan = prepared_plan(live, command, request)
     for line in plan.evidence:
@@ -127,14 +127,14 @@ def refuse_other_stake(plan: Plan, current: Plan, *, yes: bool) -> None:
         raise refused("the state changed since the plan was shown", why, "run the same command again")
 
 
-def target(workspace: Workspace, request: Request) -> tuple[Any, Operation]:
+def target(workspace: Workspace, request: Request, module: Operation | None = None) -> tuple[Any, Operation]:
     """Return the database or cache that a command concerns, and the module of the command."""
     if request.verb == "switchover" and (
         found := cache.chosen(workspace, request.database, request.options["to"])
     ):
         return found, cast("Operation", cache)
     name = database_name(workspace, request)
-    return Live(name, workspace.topology.databases[name], workspace), operation_module(request.verb)
+    return Live(name, workspace.topology.databases[name], workspace), module or operation_module(request.verb)
 
 
 def progress_reporter(run: Run, verb: str) -> Tell:

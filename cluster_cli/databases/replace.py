@@ -12,7 +12,7 @@ from cluster_cli.databases.plan import Plan, refuse_unknown, refused
 from cluster_cli.nodes.ssh import Answer
 from cluster_cli.render import edit
 from cluster_cli.render.workspace import Workspace
-from cluster_cli.services.database.status import described, question
+from cluster_cli.services.database.status import described, is_working, question
 
 ASK_SECONDS = 6.0
 PROBE = "timeout 3 bash -c '</dev/tcp/{}/{}'"
@@ -33,7 +33,7 @@ def make_plan(live: Live, node: str, by: str | None) -> Plan:
         hint = f"move them first: cluster switchover {live.name}"
         raise refused(f"{node} takes the writes of {live.name}", "it cannot be replaced now:", hint, lines)
     # A primary whose writes wait for the dead node is not writable, but it can be copied.
-    if not row["writable"] and not row.get("writers"):
+    if not is_working(row) and not row.get("writers"):
         hint = f"{mode_of(live).after_outage} {live.name}; if it is fenced: cluster db unfence {live.name}"
         raise refused(f"no node of {live.name} takes writes", "there is no node to copy from:", hint, lines)
     if not answers[node].reached:

@@ -5,6 +5,7 @@ import sys
 from pathlib import Path
 
 from cluster_cli.databases import balancers
+from cluster_cli.databases.active_site import active_site
 from cluster_cli.databases.live import Live
 from cluster_cli.databases.operation import Request, database_name
 from cluster_cli.databases.plan import refused
@@ -17,7 +18,7 @@ from cluster_cli.services.database.status import described, question
 
 
 def open_shell(cluster: Path, database: str | None, node: str | None) -> int:
-    """Open the database client on `node`, by default on the primary. Return the client's exit code.
+    """Open the database client on `node`, and return its exit code. The default is the node that takes writes.
 
     Raises ClusterError if there is no such database or node, or if no node accepts writes.
     """
@@ -36,7 +37,8 @@ def open_shell(cluster: Path, database: str | None, node: str | None) -> int:
 
 
 def writer(live: Live) -> str:
-    """Return the node that takes writes, according to the servers."""
+    """Return the node that takes writes, according to the servers. It may be at the other site."""
+    live = active_site(live)
     answers = outcomes(live, live.nodes, question(live.database))
     row = described(live.workspace.topology, live.name, answers, balancers.writer(live))
     if row["primary"]:

@@ -2,6 +2,7 @@
 
 from functools import partial
 
+from cluster_cli.databases.active_site import wake_site
 from cluster_cli.databases.fence_file import refuse_half_restored, remove_fence
 from cluster_cli.databases.live import Live
 from cluster_cli.databases.modes import mode_of
@@ -25,4 +26,7 @@ def carry_out(live: Live, plan: Plan) -> None:
     answering = [node for node in live.nodes if node not in plan.details["silent"]]
     remove_fence(live, answering)
     live.on_all([plan.node] if plan.node else answering, partial(mode_of(live).writes.allow, live))
-    live.tell("", f"{live.name} takes writes")
+    if wake_site(live, plan.node or next(iter(answering), live.nodes[0])):
+        live.tell("", f"{live.name} takes writes")
+    else:
+        live.tell("", f"{live.name} is not fenced, but its site takes no writes; see: cluster status")

@@ -39,7 +39,8 @@ def refuse_writers(workspace: Workspace, nodes: Sequence[str], *, removing: bool
                 why="the writes would be interrupted; nothing was changed",
                 hint=f"move them first: cluster switchover {group.name}",
             )
-        if removing and not group.row(document).get("writable", primary):
+        row = group.row(document)
+        if removing and not row.get("writable", primary) and not row.get("read_only_site"):
             raise ClusterError(
                 f"{' and '.join(nodes)} may have the last copy of {group.name}",
                 why="no node takes its writes now; nothing was changed",

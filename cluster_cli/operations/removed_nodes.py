@@ -83,7 +83,7 @@ def with_backups(document: Mapping[str, Any], reports: Mapping[str, Mapping[str,
 def refuse_loss(names: Sequence[str], databases: Mapping[str, Mapping[str, Any]]) -> None:
     """Raise ClusterError if a database accepts no writes on the nodes that remain in the topology."""
     for database, row in databases.items():
-        if not row["writable"]:
+        if not row["writable"] and not row.get("read_only_site"):
             raise ClusterError(
                 f"{' and '.join(names)}: not removed",
                 why=f"database {database} takes no writes on its other nodes, "

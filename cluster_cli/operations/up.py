@@ -15,6 +15,7 @@ from cluster_cli.operations.existing.inspection import STAGE as EXISTING
 from cluster_cli.operations.existing.inspection import inspect
 from cluster_cli.operations.existing.services import Replaced
 from cluster_cli.operations.removed_nodes import remove
+from cluster_cli.operations.sites.new_sites import fill_empty_sites, finish_copies
 from cluster_cli.render.stages import LAB, WITH_CERTIFICATES, Stage, stages_for
 from cluster_cli.runs.in_order import converge_in_order
 from cluster_cli.runs.node_state.work import Work, forget, record, skip, work_of
@@ -97,6 +98,9 @@ def up(
     if lab_alone(only):
         return outcome
     stages = stages_for(set(workspace.render().groups()), tuple(only), workspace.stages)
+    with_sites = "sites" in {stage.name for stage in stages}
+    if with_sites:
+        finish_copies(run, reachable)
     found = inspect(run, reachable, [stage.name for stage in stages])
     replace_services(run, found.replaced, consent)
     if "ntp" in {stage.name for stage in stages} and (warning := free_running(workspace.topology)):
@@ -114,6 +118,8 @@ def up(
         outcome.converged = bring_certificates(run, outcome.converged, reachable)
         if outcome.converged.stopped:
             return outcome
+    if with_sites and not outcome.converged.failed and reached is None:  # a rebuild restores the data first
+        fill_empty_sites(run, reachable)
     if "ssh_trust" in {stage.name for stage in stages}:
         contact.trust_authority(workspace, ssh_authority_of(workspace).publics("host"))
     if not only or "backup" in {stage.name for stage in stages}:

@@ -11,14 +11,18 @@ from cluster_cli.services import SERVICES
 from cluster_cli.topology.cache import cached_per_topology
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.problems import FieldPath, Problem
+from cluster_cli.topology.site_pairs import is_inherited, with_inherited_fields
 
 RULES: tuple[Rule, ...] = tuple(rule for service in SERVICES for rule in service.rules)
 RULES_ON_ALL = tuple(rule for service in SERVICES for rule in service.rules_on_all)
 
 
 def completed(topology: Topology) -> Topology:
-    """Return the topology with the frontends and the snapshots that services need."""
-    return with_all_snapshots(with_all_frontends(topology))
+    """Return the topology with the fields that second sites inherit, and what services add to it.
+
+    Services add frontends to load balancers, and snapshots to the backups.
+    """
+    return with_all_snapshots(with_all_frontends(with_inherited_fields(topology)))
 
 
 @cached_per_topology
@@ -69,7 +73,7 @@ def broken_rules(topology: Topology) -> Iterator[Problem]:
     yield from misplaced_playbooks(topology)
     whole = completed(topology)
     for rule in RULES:
-        yield from rule(whole)
+        yield from (problem for problem in rule(whole) if not is_inherited(topology, problem.path))
     cluster = cluster_of(whole)
     for rule_on_all in RULES_ON_ALL:
         yield from rule_on_all(cluster)

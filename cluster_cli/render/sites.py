@@ -2,10 +2,13 @@
 
 from collections.abc import Iterator
 from dataclasses import dataclass
+from itertools import permutations
 
 from cluster_cli.base.counts import count
 from cluster_cli.render.cluster import cluster_of
+from cluster_cli.services.database.frontends import READ, WRITE
 from cluster_cli.topology.model import Topology
+from cluster_cli.topology.site_pairs import balancers_of, pairs
 
 
 @dataclass(frozen=True)
@@ -41,9 +44,26 @@ def site_risks(topology: Topology) -> list[SiteRisk]:
 
 
 def risks_of(topology: Topology, site: str) -> Iterator[SiteRisk]:
-    """Yield a risk for each group of nodes that is too small without this site."""
+    """Yield a risk for each group that is too small without this site, unless a second site can take over."""
     lost = {name for name, node in topology.nodes.items() if node.site == site}
-    for group in cluster_of(topology).members():
-        remaining = len(set(group.nodes) - lost)
-        if remaining < group.needed <= len(group.nodes):
-            yield SiteRisk(site, group.title, remaining, group.needed)
+    risks = [
+        SiteRisk(site, group.title, remaining, group.needed)
+        for group in cluster_of(topology).members()
+        if (remaining := len(set(group.nodes) - lost)) < group.needed <= len(group.nodes)
+    ]
+    stopped = {risk.service for risk in risks}
+    covered = {service for service, other in counterparts(topology) if other not in stopped}
+    yield from (risk for risk in risks if risk.service not in covered)
+
+
+def counterparts(topology: Topology) -> Iterator[tuple[str, str]]:
+    """Yield each service that has a counterpart at another site, with that counterpart.
+
+    These are the sites of a database, and their load balancers if they serve only databases with two sites.
+    """
+    paired = {f"{name}-{kind}" for name in pairs(topology) for kind in (WRITE, READ)}
+    for pair in pairs(topology).values():
+        yield from permutations((f"database {site}" for site in pair.sites), 2)
+        for own, other in permutations(balancers_of(topology, pair.first), 2):
+            if set(topology.load_balancers[own].frontends) <= paired:
+                yield f"load balancer {own}", f"load balancer {other}"

@@ -1,9 +1,10 @@
-"""Which nodes receive copies of which databases: backup nodes and standbys."""
+"""Which nodes receive copies of which databases: backup nodes, standbys and other sites."""
 
 from cluster_cli.topology import by_node
 from cluster_cli.topology.cache import cached_per_topology
 from cluster_cli.topology.databases import Database
 from cluster_cli.topology.model import Topology
+from cluster_cli.topology.site_pairs import other_site_nodes, pair_of
 
 
 @cached_per_topology
@@ -33,16 +34,16 @@ def standby_databases(topology: Topology, node: str) -> dict[str, Database]:
 
 @cached_per_topology
 def copied_databases(topology: Topology) -> dict[str, Database]:
-    """Return the databases whose nodes send copies to backup nodes or standbys, by name."""
+    """Return the databases whose nodes send copies to backup nodes, standbys or another site, by name."""
     backed_up_names = backed_up(topology)
     return {
         name: database
         for name, database in topology.databases.items()
-        if name in backed_up_names or database.standby
+        if name in backed_up_names or database.standby or pair_of(topology, name)
     }
 
 
 def copy_receivers(topology: Topology, name: str) -> tuple[str, ...]:
     """Return the nodes that receive copies of a database."""
     backup = backup_nodes_of(topology, name) if name in backed_up(topology) else ()
-    return tuple(dict.fromkeys((*backup, *topology.databases[name].standby)))
+    return tuple(dict.fromkeys((*backup, *topology.databases[name].standby, *other_site_nodes(topology, name))))

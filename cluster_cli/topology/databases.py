@@ -8,6 +8,7 @@ from cluster_cli.topology.backup import DatabaseBackup
 from cluster_cli.topology.base import Model, NodeList
 from cluster_cli.topology.fields import (
     SECOND,
+    FilePath,
     Milliseconds,
     Name,
     NodeKey,
@@ -43,6 +44,7 @@ Share = Annotated[int, Field(ge=5, le=80, strict=True)]
 # A delay must be shorter than the week for which binary logs are kept, so that a delayed node can always fetch the
 # next changes.
 Delay = Annotated[int, Span("1m", "3d"), PlainSerializer(duration_text)]
+Lease = Annotated[int, Span("10s", "5m"), PlainSerializer(duration_text)]
 Behind = Annotated[int, Span("0s", "3d"), PlainSerializer(duration_text)]
 
 
@@ -78,6 +80,31 @@ class Account(Model):
         default="write",
         description="Rights of the account. `read` can read rows, `write` can also change rows, and `owner` can "
         "also create and change tables.",
+    )
+
+
+class SecondSite(Model):
+    """Makes a database the second site of another one. One site takes the writes, and the other follows it."""
+
+    of: Name = Field(
+        description="Name of the first database. The second site has its engine, mode, ports, schemas and "
+        "accounts, and by default its server settings."
+    )
+    witness: NodeName | None = Field(
+        default=None,
+        description="Node at a third site. With a witness, a site takes writes only while it reaches the witness "
+        "or the other site. A site that is cut off therefore stops by itself, and the other one can be promoted "
+        "safely.",
+    )
+    lease: Lease = Field(
+        default=10 * SECOND,
+        description="How long a site continues to take writes after it lost contact with the witness and with "
+        "the other site. `cluster site promote` waits for this time. Only with a `witness`.",
+    )
+    hook: FilePath | None = Field(
+        default=None,
+        description="Program that runs on the control machine after the writes have moved to another site, for "
+        "example to change a DNS record. The path is relative to the topology file.",
     )
 
 
@@ -134,6 +161,9 @@ class Database(Model):
         default=(),
         description="Spare nodes, which hold no data. `cluster db replace` can replace a node of this database "
         "with one of them. A node can be a spare of several databases.",
+    )
+    second_site: SecondSite | None = Field(
+        default=None, description="Makes this database the second site of another one, for disaster recovery."
     )
     memory_percent: Share = Field(
         default=40,

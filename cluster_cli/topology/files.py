@@ -29,6 +29,7 @@ def missing_files(topology: Topology, path: Path) -> Iterator[Problem]:
     for at, ssh in ssh_settings(topology) if not topology.is_lab else ():
         if ssh.key and not exists(resolve_path(path, ssh.key), folder=False):
             yield Problem((*at, "key"), f"there is no private key {ssh.key}", "name an existing file")
+    yield from site_hooks(topology, path)
     yield from repository_keys(topology, path)
     yield from error_pages(topology, path)
     for at, name in certificate_files(topology):
@@ -36,6 +37,15 @@ def missing_files(topology: Topology, path: Path) -> Iterator[Problem]:
             yield Problem(at, f"there is no file {name}", "name an existing file")
         elif at[-2:] == ("s3", "authority") and CERTIFICATE not in resolve_path(path, name).read_bytes():
             yield Problem(at, f"{name} is not a certificate", f"it must contain a line {CERTIFICATE.decode()}")
+
+
+def site_hooks(topology: Topology, path: Path) -> Iterator[Problem]:
+    """Report hooks of second sites that cannot be run."""
+    for name, database in topology.databases.items():
+        if database.second_site and (hook := database.second_site.hook):
+            at, program = ("databases", name, "second_site", "hook"), resolve_path(path, hook)
+            if not exists(program, folder=False):
+                yield Problem(at, f"there is no file {hook}", "name an existing program")
 
 
 def repository_keys(topology: Topology, path: Path) -> Iterator[Problem]:

@@ -9,6 +9,7 @@ from cluster_cli.topology.addresses import cluster_addresses, ipv6_addresses, se
 from cluster_cli.topology.cache import cached_per_topology
 from cluster_cli.topology.load_balancers import LoadBalancer
 from cluster_cli.topology.model import Topology
+from cluster_cli.topology.site_pairs import first_site
 from cluster_cli.topology.walks import networks
 
 
@@ -89,5 +90,5 @@ def group_name(topology: Topology, database: str) -> str:
 
 
 def domain_id(topology: Topology, database: str) -> int:
-    """Return the GTID domain of the writes that all nodes of a database share."""
-    return zlib.crc32(group_name(topology, database).encode())
+    """Return the GTID domain of the writes that all nodes of a database share, at both of its sites."""
+    return zlib.crc32(group_name(topology, first_site(topology, database)).encode())

@@ -47,6 +47,10 @@ class Engine(ABC):
     def has_changes_after(self, server: Server, position: str) -> bool:
         """Return whether the server has changes after a position."""
 
+    def knows_position(self, server: Server) -> bool:  # noqa: ARG002 - only MariaDB needs the server
+        """Return whether the binary logs name the position of the data, so that a copy gets the right one."""
+        return True
+
     @abstractmethod
     def log_start(self, server: Server, name: str) -> str:
         """Return the position at which a binary log begins."""

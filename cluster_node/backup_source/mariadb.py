@@ -18,6 +18,10 @@ BACKUP = [
     "mariabackup", "--backup", "--skip-ssl", "--user=mysql", f"--socket={SOCKET}", "--stream=xbstream",
     "--parallel=1",
 ]  # fmt: skip
+# Whether the database has two sites. If a node of the site that follows gets a full copy of the data, its binary
+# log begins with the last write of its own site, although the data is newer.
+HAS_TWO_SITES = """SELECT COUNT(*) FROM information_schema.tables
+    WHERE table_schema = 'mysql' AND table_name = 'cluster_site'"""
 FIRST_EVENTS = 500  # events to search for the first replicated change of a binary log
 
 
@@ -76,12 +80,25 @@ class MariaDB(Engine):
         """See the base class."""
         return not gtid.reaches(position, in_domains_of(position, text(server, self.position)))
 
+    def knows_position(self, server: Server) -> bool:
+        """See the base class, and HAS_TWO_SITES."""
+        if not server.value(HAS_TWO_SITES):
+            return True
+        domain = int(server.value("SELECT @@wsrep_gtid_domain_id"))
+        applied = gtid.in_domain(text(server, "SELECT @@gtid_slave_pos"), domain)
+        logged = in_domains_of(applied, text(server, self.position))
+        return gtid.contains(text(server, self.history), applied) or gtid.distance(logged, applied) > 0
+
     def log_start(self, server: Server, name: str) -> str:
         """See the base class."""
         return text(server, "SELECT BINLOG_GTID_POS(%s, 4)", name)
 
     def has_next_change(self, server: Server, name: str, start: str, position: str) -> bool:
         """See the base class. A cloned node's first log has no start position, so its first change is used."""
+        if server.value(HAS_TWO_SITES) and not gtid.has_all_after(
+            "", oldest_transaction(server, position), position
+        ):
+            return False
         if begins := in_domains_of(position, start):
             return gtid.has_all_after(begins, "", position)
         first = first_transaction(server, name, position)
@@ -106,3 +123,9 @@ def first_transaction(server: Server, name: str, position: str) -> str:
     events = server.rows(f"SHOW BINLOG EVENTS IN '{name}' LIMIT {FIRST_EVENTS}")
     gtids = (re.search(r"GTID (\d+-\d+-\d+)", row["Info"]) for row in events if row["Event_type"] == "Gtid")
     return next(filter(None, (in_domains_of(position, each[1]) for each in gtids if each)), "")
+
+
+def oldest_transaction(server: Server, position: str) -> str:
+    """Return the first GTID in all binary logs whose domain occurs in `position`, or "" if there is none."""
+    names = (row["Log_name"] for row in server.rows("SHOW BINARY LOGS"))
+    return next(filter(None, (first_transaction(server, name, position) for name in names)), "")

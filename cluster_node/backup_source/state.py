@@ -28,7 +28,7 @@ def state(engine: Engine, settings: Mapping[str, Any]) -> dict[str, Any]:
     """
     with connect() as server:
         return {
-            "fit": is_recent(settings),
+            "fit": is_recent(settings) and engine.knows_position(server),
             "primary": text(server, engine.is_primary) == "1",
             "clients": int(text(server, CLIENTS)),
             "version": text(server, "SELECT VERSION()"),

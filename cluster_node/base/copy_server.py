@@ -20,6 +20,7 @@ class Request(BaseHTTPRequestHandler):
     timeout = 300  # seconds without data from or to the client
     disable_nagle_algorithm = True  # otherwise the small write with the length of each chunk would be delayed
     settings: Mapping[str, Any] = {}
+    refusal = "this certificate does not belong to a backup node"
 
     def answer(self, path: str, parameters: Mapping[str, str]) -> None:
         """Answer a backup node."""
@@ -35,7 +36,7 @@ class Request(BaseHTTPRequestHandler):
         """Answer the request if the client is a backup node."""
         url = urllib.parse.urlsplit(self.path)
         if not set(names(self.connection.getpeercert())) & set(self.settings["askers"]):
-            self.send_json(403, {"why": "this certificate does not belong to a backup node"})
+            self.send_json(403, {"why": self.refusal})
         else:
             self.answer(url.path, dict(urllib.parse.parse_qsl(url.query)))
 

@@ -1,7 +1,8 @@
 """The health check of a database node (`doorbell`), which load balancers request over HTTP every second.
 
 /write answers 200 if the server accepts writes, according to its own view of its role. /read answers 200 if its
-data is not older than the limit. All other answers are 503.
+data is not older than the limit. All other answers are 503. In a database with two sites, role sites must
+also permit it.
 
 Usage: doorbell ENGINE/MODE ADDRESS PORT MAX_LAG_SECONDS
 """
@@ -10,6 +11,7 @@ import sys
 from contextlib import suppress
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
+from cluster_node.base.site_permit import is_permitted
 from cluster_node.doorbell.galera import Galera
 from cluster_node.doorbell.group_replication import GroupReplication
 from cluster_node.doorbell.mode import Mode, State
@@ -36,7 +38,7 @@ def main() -> None:
 
 def accepts(mode: Mode, path: str, state: State, max_lag: float) -> bool:
     """Return whether the server accepts what `path` asks about. An empty state means that it did not answer."""
-    if not state:
+    if not state or not is_permitted(path):
         return False
     if path == "/read":
         return mode.accepts_reads(state, max_lag)

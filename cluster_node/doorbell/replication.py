@@ -80,7 +80,8 @@ class MySQLReplication(Replication):
         TIMESTAMPDIFF(MICROSECOND, applying_transaction_original_commit_timestamp, NOW(6)))), 0) / 1000000)
         FROM performance_schema.replication_applier_status_by_worker WHERE applying_transaction <> '')
         FROM performance_schema.replication_connection_status fetched
-        JOIN performance_schema.replication_applier_status applied USING (channel_name)"""
+        JOIN performance_schema.replication_applier_status applied USING (channel_name)
+        WHERE channel_name = '' """
 
     def source(self, cursor: Any) -> State:
         """Return the state of replication, translated to the values that MariaDB uses."""

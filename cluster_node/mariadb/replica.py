@@ -6,9 +6,9 @@ from cluster_node.base.mysql import Server
 from cluster_node.base.replica_status import ReplicaStatus
 
 
-def replica_status(server: Server) -> ReplicaStatus | None:
-    """Return the state of a replica; None if the server has no source."""
-    rows = server.rows("SHOW SLAVE STATUS")
+def replica_status(server: Server, channel: str = "") -> ReplicaStatus | None:
+    """Return the state of a replica; None if the server has no source. `channel` is the name of a connection."""
+    rows = [row for row in server.rows("SHOW ALL SLAVES STATUS") if row["Connection_name"] == channel]
     if not rows:
         return None
     row = rows[0]

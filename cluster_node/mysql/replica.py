@@ -1,7 +1,5 @@
 """The state of a replica, as MySQL reports it."""
 
-from typing import Any
-
 from cluster_node.base.mysql import Server
 from cluster_node.base.replica_status import ReplicaStatus
 
@@ -11,9 +9,9 @@ def without_spaces(text: str | None) -> str:
     return "".join((text or "").split())
 
 
-def replica_status(server: Server) -> ReplicaStatus | None:
-    """Return the state of a replica; None if the server has no source."""
-    rows: list[dict[str, Any]] = server.rows("SHOW REPLICA STATUS")
+def replica_status(server: Server, channel: str = "") -> ReplicaStatus | None:
+    """Return the state of a replica; None if the server has no source on this channel."""
+    rows = [row for row in server.rows("SHOW REPLICA STATUS") if row["Channel_Name"] == channel]
     if not rows:
         return None
     row = rows[0]

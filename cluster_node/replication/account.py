@@ -2,7 +2,7 @@
 
 import time
 
-from cluster_node.replication import service
+from cluster_node.replication import service, two_sites
 from cluster_node.replication.connections import RECONNECT_SECONDS
 from cluster_node.replication.engines import engine
 from cluster_node.replication.settings import read_settings
@@ -22,6 +22,8 @@ def update_account() -> dict[str, str]:
         return {}
     stopped = stop_writes_without_replicas()
     server = service.connect()
+    if two_sites.follows_other_site(server):  # its replicas get the change from the other site
+        server.execute("SET SESSION sql_log_bin = 0")
     closed = server.value("SELECT @@read_only")
     if closed:
         server.execute(engine().let_root_write)
@@ -53,4 +55,5 @@ def stop_writes_without_replicas() -> bool:
 def is_primary_without_replicas() -> bool:
     """Return whether the node takes writes that no replica acknowledges."""
     state = node_state()
-    return bool(state.get("master") and not state["read_only"] and not state["clients"])
+    is_primary = state.get("site_primary") or (state.get("master") and not state["read_only"])
+    return bool(is_primary and not state["clients"])

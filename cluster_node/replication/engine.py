@@ -25,21 +25,22 @@ class Engine(ABC):
     stop_applying: ClassVar[str]
     stop_receiving: ClassVar[str]
     forget_source: ClassVar[str]
+    forget_other_site: ClassVar[Sequence[str]]  # end the replication from the other site
     kill: ClassVar[str]  # kills a connection; the connection's id is appended
 
     close: ClassVar[str]  # makes the server read-only
     open: ClassVar[str]  # makes the server writable
     let_root_write: ClassVar[str]  # lets root write while applications still cannot
     wait_for_replicas: ClassVar[Sequence[str]]  # make commits wait for a replica's acknowledgement
-    stop_waiting_for_replicas: ClassVar[Sequence[str]]
+    stop_waiting_for_replicas: ClassVar[Sequence[str]]  # undo that, and acknowledge the writes of the primary
 
     @abstractmethod
     def state(self, server: Server) -> dict[str, Any]:
         """Return the state that both engines report (replication_node.NodeState in cluster_cli)."""
 
     @abstractmethod
-    def replica_status(self, server: Server) -> ReplicaStatus | None:
-        """Return the state of a replica; None if the server has no source."""
+    def replica_status(self, server: Server, channel: str = "") -> ReplicaStatus | None:
+        """Return the state of a replica; None if the server has no source on this channel."""
 
     @abstractmethod
     def never_used(self, server: Server, settings: Settings) -> bool:

@@ -9,7 +9,7 @@ import pymysql
 from cluster_node.base.errors import RefusedError
 from cluster_node.base.mysql import Server
 from cluster_node.base.replica_status import ReplicaStatus
-from cluster_node.replication import paths, service
+from cluster_node.replication import paths, service, two_sites
 from cluster_node.replication.engines import engine
 from cluster_node.replication.settings import Settings, read_settings
 
@@ -20,6 +20,7 @@ def follow(node: str) -> dict[str, str]:
     """Replicate from a node, from the current position on. Return the position once replication works."""
     settings = read_settings()
     paths.refuse_if_held(settings.node)
+    two_sites.step_down(service.connect())
     if not service.connect().value("SELECT @@read_only"):
         # Kill the server instead of making it read-only, which would acknowledge commits that still wait for a
         # replica.

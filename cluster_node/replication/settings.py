@@ -23,6 +23,7 @@ class Settings:
         passwords: The passwords of that account. The first is the current one.
         followers: The addresses of other servers that may replicate from the database, such as standbys.
         delay: The replication delay of this node in seconds.
+        site: The name of this site if the database has two; otherwise empty.
     """
 
     engine: str
@@ -35,6 +36,7 @@ class Settings:
     passwords: Sequence[str]
     followers: Sequence[str] = ()
     delay: int = 0
+    site: str = ""
 
     def address(self, node: str) -> str:
         """Return the address of a node. Raises RefusedError if the database does not have it."""

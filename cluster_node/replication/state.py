@@ -7,6 +7,7 @@ import pymysql
 
 from cluster_node.base.mysql import Server
 from cluster_node.base.replica_status import ReplicaStatus
+from cluster_node.base.site_primary import has_resigned
 from cluster_node.replication import paths, service
 from cluster_node.replication.connections import unknown_replicas
 from cluster_node.replication.engines import engine
@@ -42,6 +43,7 @@ def server_state(server: Server) -> dict[str, Any]:
     was_node = server.rows("SELECT 1 FROM mysql.user WHERE user = %s", settings.user)
     return {
         **state,
+        "site_primary": bool(settings.site and state["master"]) and not has_resigned(),
         "blank": not databases and engine().never_used(server, settings),
         "foreign": bool(databases and not was_node),
     }

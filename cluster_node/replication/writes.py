@@ -10,7 +10,8 @@ import pymysql
 
 from cluster_node.base.errors import RefusedError
 from cluster_node.base.mysql import Server
-from cluster_node.replication import paths, service
+from cluster_node.base.site_primary import take_office
+from cluster_node.replication import paths, service, two_sites
 from cluster_node.replication.catch_up import catch_up
 from cluster_node.replication.connections import end_sessions
 from cluster_node.replication.engines import engine
@@ -42,6 +43,7 @@ def close() -> dict[str, str]:
     sessions = threading.Thread(target=end_sessions_until, args=(closed,), daemon=True)
     sessions.start()
     try:
+        two_sites.step_down(server)
         server.execute(f"SET SESSION lock_wait_timeout = {CLOSE_SECONDS}")
         server.execute(engine().close)
     except pymysql.MySQLError as error:
@@ -84,8 +86,13 @@ def reopen() -> dict[str, str]:
 
 
 def open_unless_fenced(server: Server) -> None:
-    """Allow writes, unless the database is fenced."""
-    if not os.path.exists(engine().fence):
+    """Allow writes, unless the database is fenced. With two sites, cluster-sites.service decides that."""
+    if os.path.exists(engine().fence):
+        return
+    take_office()
+    if two_sites.service_decides(server):
+        two_sites.step_up(server)
+    else:
         server.execute(engine().open)
 
 

@@ -10,11 +10,10 @@ from typing import Any
 from cluster_node.base import locks
 from cluster_node.base.commands import run
 from cluster_node.base.errors import BusyError, RefusedError
-from cluster_node.mariadb.rollback import roll_back
+from cluster_node.mariadb.receive import prepare, receive
 from cluster_node.mysql.source_selection import states, unusable_nodes, usable
 from cluster_node.standby import settings, units
 from cluster_node.standby.progress import progress, report
-from cluster_node.standby.receive import receive
 
 
 def copy(name: str, again: str = "") -> dict[str, Any]:
@@ -41,7 +40,7 @@ def replace(node_settings: settings.Settings, wanted: settings.Database, name: s
     incoming = settings.path_of(name, "incoming")
     shutil.rmtree(incoming, ignore_errors=True)
     os.mkdir(incoming, mode=0o700)
-    received = receive(sources[0], incoming, name)
+    received = receive(sources[0], incoming, lambda count: report(name, count, "copying"))
     report(name, received["bytes"], "preparing")
     prepare(incoming)
     position = json.dumps({"position": received["position"], "donor": sources[0].name})
@@ -51,13 +50,6 @@ def replace(node_settings: settings.Settings, wanted: settings.Database, name: s
     report(name, received["bytes"], "done")
     seconds = round(time.monotonic() - began, 1)
     return {"bytes": received["bytes"], "seconds": seconds, "donor": sources[0].name, "aside": aside}
-
-
-def prepare(folder: str) -> None:
-    """Make the received files consistent. Raises RefusedError."""
-    run("mariabackup", "--prepare", "--use-memory=128M", f"--target-dir={folder}")
-    if why := roll_back(folder):
-        raise RefusedError(f"the copy cannot be prepared: {why}")
 
 
 def put_in_place(name: str, incoming: str) -> str:

@@ -36,6 +36,7 @@ from cluster_cli.services.database.frontends import WRITE
 from cluster_cli.services.database.status import FENCES, fenced
 from cluster_cli.topology.databases import Database
 from cluster_cli.topology.fields import host_port
+from cluster_cli.topology.site_pairs import first_site
 
 HERE = Path(__file__).parent
 AT_ONCE = 16
@@ -130,6 +131,12 @@ def databases(pytestconfig: pytest.Config) -> Mapping[str, Database]:
 
 
 @pytest.fixture(scope="session")
+def paired(databases: Mapping[str, Database]) -> set[str]:
+    """Return the databases that are one of two sites. The tests of role sites check which of them take writes."""
+    return {site for name, each in databases.items() if each.second_site for site in (name, each.second_site.of)}
+
+
+@pytest.fixture(scope="session")
 def fences(pytestconfig: pytest.Config, databases: Mapping[str, Database]) -> Mapping[str, tuple[str, ...]]:
     """Return the databases whose writes `cluster db fence` has blocked, each with its fenced nodes."""
     found = pytestconfig.cluster_observed  # type: ignore[attr-defined]
@@ -141,9 +148,10 @@ def fences(pytestconfig: pytest.Config, databases: Mapping[str, Database]) -> Ma
 
 
 @pytest.fixture(scope="session")
-def shut(fences: Mapping[str, object]) -> Mapping[str, str]:
+def shut(pytestconfig: pytest.Config, fences: Mapping[str, object]) -> Mapping[str, str]:
     """Return the frontends and backends that are closed because of a fence, each with a message."""
-    return {f"{name}-{WRITE}": fenced(name) for name in fences}
+    topology = pytestconfig.cluster_workspace.topology  # type: ignore[attr-defined]
+    return {f"{first_site(topology, name)}-{WRITE}": fenced(name) for name in fences}
 
 
 @pytest.fixture(scope="session")

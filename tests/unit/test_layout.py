@@ -29,12 +29,15 @@ TRIED_WITH = {  # a separate scenario would take a minute
     "spare": "replication",  # a spare node has hardly any software
     "standby": "backup",  # it uses the same nodes
 }
+TRIED_END_TO_END = {"sites": "tests/e2e/test_sites.py"}  # only `cluster up` makes the first copy of the data
 
 
 @pytest.mark.parametrize("part", PARTS)
 @pytest.mark.parametrize("role", ROLES)
 def test_every_role_has_its_parts(role: str, part: str) -> None:
     path = ROOT / part.format(role=TRIED_WITH.get(role, role) if part.startswith("molecule") else role)
+    if part.startswith("molecule") and role in TRIED_END_TO_END:
+        path = ROOT / TRIED_END_TO_END[role]
     assert path.is_file(), f"{path.relative_to(ROOT)} is missing"
     assert path.stat().st_size, f"{path.relative_to(ROOT)} is empty"
 

@@ -5,6 +5,7 @@ from collections.abc import Sequence
 from cluster_cli.databases.galera.nodes import evidence, members
 from cluster_cli.databases.live import Live
 from cluster_cli.databases.mode import WriteState
+from cluster_cli.topology.site_pairs import pair_of
 
 BLOCK_SECONDS = 30.0  # the statement waits until running writes have finished
 
@@ -21,5 +22,6 @@ def block(live: Live, nodes: Sequence[str]) -> None:
 
 
 def allow(live: Live, node: str) -> None:
-    """Let the server of a node take writes."""
-    live.ask(node, "SET GLOBAL read_only = OFF")
+    """Let the server of a node take writes. With two sites, the node does that itself if its site is active."""
+    if pair_of(live.workspace.topology, live.name) is None:
+        live.ask(node, "SET GLOBAL read_only = OFF")

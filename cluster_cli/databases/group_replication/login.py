@@ -7,6 +7,7 @@ from cluster_cli.databases.live import Live
 from cluster_cli.security.secrets.store import Secrets
 from cluster_cli.services.database.sql import quoted, text
 from cluster_cli.topology.databases import REPLICATION_ACCOUNT
+from cluster_cli.topology.site_pairs import first_site
 
 CHANNEL = "group_replication_recovery"
 
@@ -18,7 +19,9 @@ def set_passwords(live: Live, node: str) -> None:
     gets no transactions of its own. They go over standard input. Raises ClusterError with the server's message.
     """
     paths = live.workspace.paths
-    secret = Secrets.open(paths.secrets, paths.name).entry(database_account(live.name, REPLICATION_ACCOUNT))
+    secret = Secrets.open(paths.secrets, paths.name).entry(
+        database_account(first_site(live.workspace.topology, live.name), REPLICATION_ACCOUNT)
+    )
     live.ask(node, ";\n".join(statements(REPLICATION_ACCOUNT, tuple(secret.valid.values()))))
 
 

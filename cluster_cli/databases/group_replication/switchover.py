@@ -7,6 +7,7 @@ from cluster_cli.databases.live import Live
 from cluster_cli.databases.mode import Candidates
 from cluster_cli.databases.plan import refused
 from cluster_cli.services.database.group_replication_status import takes_part
+from cluster_cli.topology.site_pairs import pair_of
 
 RUNNING_SECONDS = 10  # running transactions are aborted after this time
 ANSWER_SECONDS = 60.0
@@ -32,8 +33,10 @@ def move(live: Live, old: str | None, new: str) -> None:
     """Let the group switch over while writes are paused. Raises ClusterError if it chose another node."""
     assert old, "the plan has the primary"
     statement = f"SELECT group_replication_set_as_primary('{members(live)[new]['uuid']}', {RUNNING_SECONDS})"
+    has_two_sites = pair_of(live.workspace.topology, live.name) is not None
     with writes_paused(live, old):
-        live.ask(old, statement, ANSWER_SECONDS)
+        # The group refuses to move its primary while that replicates from the other site.
+        live.ask(old, f"STOP REPLICA; {statement}" if has_two_sites else statement, ANSWER_SECONDS)
         if (after := primary(members(live))) != new:
             why = f"{after or 'no node'} is the primary"
             raise ClusterError("the writes were not moved", why=why, hint="see: cluster status")

@@ -7,6 +7,7 @@ from cluster_cli.databases.group_replication.nodes import evidence, members, pri
 from cluster_cli.databases.live import Live
 from cluster_cli.databases.mode import WriteState
 from cluster_cli.databases.plan import refused
+from cluster_cli.topology.site_pairs import pair_of
 
 SECONDS = 30.0  # the statement waits until running writes have finished
 # This member action makes each new primary writable (MySQL's manual, "Configuring Member Actions"). Whether it is
@@ -43,14 +44,18 @@ def block(live: Live, _nodes: Sequence[str]) -> None:
     Raises ClusterError if there is no primary, or after a timeout.
     """
     node = check_allow(live).node
-    live.ask(node, f"SELECT group_replication_disable_member_action({ACTION})", SECONDS)
+    if pair_of(live.workspace.topology, live.name) is None:  # with two sites, the action is always disabled
+        live.ask(node, f"SELECT group_replication_disable_member_action({ACTION})", SECONDS)
     live.ask(node, "SET GLOBAL super_read_only = ON", SECONDS)
 
 
 def allow(live: Live, node: str) -> None:
     """Make the primary and all future primaries writable.
 
-    The current primary comes first, because only a writable primary can enable the member action.
+    The current primary comes first, because only a writable primary can enable the member action. With two sites,
+    the nodes make their primary writable themselves.
     """
+    if pair_of(live.workspace.topology, live.name):
+        return
     live.ask(node, "SET GLOBAL super_read_only = OFF; SET GLOBAL read_only = OFF", SECONDS)
     live.ask(node, f"SELECT group_replication_enable_member_action({ACTION})", SECONDS)

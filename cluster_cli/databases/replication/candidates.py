@@ -4,10 +4,10 @@ from collections.abc import Mapping
 
 from cluster_cli.base.haproxy import haproxy_servers
 from cluster_cli.base.outcome import Outcome
+from cluster_cli.databases.balancers import write_backend
 from cluster_cli.databases.live import Live
 from cluster_cli.databases.plan import refused
 from cluster_cli.databases.replication.nodes import NodeStates, evidence, most_followed, writers
-from cluster_cli.services.database.frontends import WRITE
 from cluster_cli.services.database.replication_node import NodeState, nodes_without_delay
 from cluster_node.mysql import positions
 
@@ -71,7 +71,7 @@ def warnings_if_running(live: Live, states: NodeStates, old: str) -> list[str]:
     """Return a warning if the old primary is unreachable from here but other nodes still reach it."""
     if states[old] is not None:
         return []
-    backend = f"{live.name}-{WRITE}"
+    backend = write_backend(live)
     reaching = [
         balancer
         for balancer, text in live.ask_balancers("show stat").items()

@@ -192,7 +192,7 @@ def promote_when_applied(live: Live, node: str, goal: str) -> None:
 
     def report() -> None:
         state = node_states(live)[node]
-        if state and not state.writable:
+        if state and not state.leads:
             live.tell(node, f"{positions.distance(goal, state.position)} transactions to apply")
 
     run_with_progress(promote, report, REPORT_SECONDS)

@@ -34,8 +34,8 @@ def evidence(states: NodeStates) -> tuple[str, ...]:
 
 
 def writers(states: NodeStates) -> list[str]:
-    """Return the nodes that take writes."""
-    return [node for node, state in states.items() if state and state.writable]
+    """Return the nodes that take writes. The primary of a site that follows another counts as such a node."""
+    return [node for node, state in states.items() if state and state.leads]
 
 
 def fenced_primaries(states: NodeStates) -> list[str]:

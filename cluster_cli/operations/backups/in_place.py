@@ -11,6 +11,7 @@ import click
 from cluster_cli.base.confirmation import confirm_name
 from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.databases import exchange
+from cluster_cli.databases.active_site import refuse_passive
 from cluster_cli.databases.exchange import data_states, find_note, step
 from cluster_cli.databases.fence_file import is_fenced
 from cluster_cli.databases.live import Live
@@ -146,6 +147,7 @@ def new_restore(
 
     Raises ClusterError, before anything is changed, if the restore is not possible.
     """
+    refuse_passive(live, f"{live.name} cannot be restored")
     source, restore_point = source_node(workspace, request), node_request(request)
     plan = plan_on_node(source, live.name, restore_point)
     note = Note(

@@ -18,6 +18,7 @@ from cluster_cli.base.events import Step
 from cluster_cli.base.files import replace as write
 from cluster_cli.contract.host import Host
 from cluster_cli.contract.secret_names import backup_repository
+from cluster_cli.databases.active_site import active_site
 from cluster_cli.databases.exchange import data_states, find_note, pipe
 from cluster_cli.databases.live import Live
 from cluster_cli.nodes import ssh
@@ -280,6 +281,9 @@ def restore_any(rebuilt: Rebuilt, name: str, rows: Sequence[Mapping[str, Any]], 
     topology = rebuilt.workspace.topology
     if name in file_sets(topology):
         return restore_file_set(rebuilt, name, rows, plain)
+    if (active := active_site(Live(name, topology.databases[name], rebuilt.workspace)).name) != name:
+        resume_backups(rebuilt, name)
+        return f"gets its data from {active}"
     if name in repository_databases(rebuilt):
         return restore_database(rebuilt, name, rows, plain)
     return f"is not in this repository; it is in that of {', '.join(backup_nodes_of(topology, name))}"

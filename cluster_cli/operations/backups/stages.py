@@ -18,6 +18,7 @@ from typing import Any
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.contract.host import Host
 from cluster_cli.databases import exchange, unfence
+from cluster_cli.databases.active_site import forget_history
 from cluster_cli.databases.exchange import BACKUP_PROGRAM, data_states, step, step_on_all
 from cluster_cli.databases.fence_file import is_fenced, remove_fence, write_fence
 from cluster_cli.databases.live import Live
@@ -32,6 +33,7 @@ from cluster_cli.runs.run import Run
 from cluster_cli.services.database import restore_note as notes
 from cluster_cli.services.database.restore_note import Note
 from cluster_cli.topology.names import domain_id
+from cluster_cli.topology.site_pairs import pair_of
 from cluster_node.mysql.gtid_sets import GtidSet
 
 MARK_SECONDS = 600.0
@@ -203,7 +205,7 @@ def replace_data(job: Job) -> None:
             raise ClusterError(
                 f"{job.seed} has no restored data", why="it was removed", hint="run --undo, then restore again"
             )
-        record_new_history(job, job.note.to)
+        mark_new_history(live, job.note.to, job.seed)
     write_position(job, [node for node in first_nodes(live, job.note) if states[node]["incoming"]])
     aside = step(live, job.seed, "put")["aside"]
     step_on_all(live, others, "put")
@@ -230,14 +232,19 @@ def stop_servers(live: Live) -> None:
     step_on_all(live, live.nodes, "stop")
 
 
-def record_new_history(job: Job, to: str) -> None:
-    """Record the new history on every backup node. Raises ClusterError if one fails."""
-    text = json.dumps({"to": to, "node": job.seed, "began": job.note.began})
-    for host in backup_nodes(job.live.workspace, job.live.name):
-        answer = ssh.run(host, f"{BACKUP_PROGRAM} mark {job.live.name}", stdin=text, timeout=MARK_SECONDS)
+def mark_new_history(live: Live, to: str, seed: str) -> None:
+    """Record on every backup node that the data was replaced. Raises ClusterError if one fails.
+
+    Args:
+        to: What the data is now, for example the restored position.
+        seed: The first node to get the data.
+    """
+    text = json.dumps({"to": to, "node": seed})
+    for host in backup_nodes(live.workspace, live.name):
+        answer = ssh.run(host, f"{BACKUP_PROGRAM} mark {live.name}", stdin=text, timeout=MARK_SECONDS)
         if "why" in (reply := parsed_answer(answer)):
             raise ClusterError(
-                f"{host.name} could not record that {job.live.name} was restored",
+                f"{host.name} could not record that the data of {live.name} was replaced",
                 why=reply["why"],
                 hint="fix it, and run the same command again to continue",
             )
@@ -278,6 +285,8 @@ def start_seed(job: Job) -> None:
         step(live, note.seed, "begin", str(note.sequence), str(domain))
     else:
         step(live, note.seed, "begin", stdin=note.spent)
+    if live.database.mode != "galera" and pair_of(live.workspace.topology, live.name):
+        forget_history(live, note.seed)
 
 
 def join_nodes(live: Live, nodes: Sequence[str]) -> None:
@@ -333,7 +342,7 @@ def return_data(job: Job) -> None:
         return
     stop_servers(live)
     if states[job.seed]["before"]:
-        record_new_history(job, f"before {job.note.to}")
+        mark_new_history(live, f"before {job.note.to}", job.seed)
     results = step_on_all(live, live.nodes, "back")
     job.results["aside"] = results[job.seed]["aside"]
 

@@ -6,6 +6,7 @@ from contextlib import contextmanager
 from cluster_cli.base.attempts import attempts
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.base.keys import mysql_password
+from cluster_cli.databases.active_site import active_site
 from cluster_cli.databases.live import Live
 from cluster_cli.databases.shell import writer
 from cluster_cli.operations.drills.clients import Clients, ClientSettings
@@ -35,13 +36,13 @@ def database_clients(
     The schemas and users are removed at the end. `names` selects the databases; None selects all.
     """
     trusted, found = root_certificate(workspace), []
-    databases = {
-        name: each for name, each in workspace.topology.databases.items() if names is None or name in names
-    }
+    known = workspace.topology.databases.items()
+    # Both sites of a database have the same rows, so they get only one client.
+    databases = {name: each for name, each in known if (not each.second_site if names is None else name in names)}
     leftovers = {name: {"what": "rows", "database": name} for name in databases}
     try:
         for name, database in databases.items():
-            live, password = Live(name, database, workspace), mysql_password()
+            live, password = active_site(Live(name, database, workspace)), mysql_password()
             guard.expect(f"rows of {name}", leftovers[name])
             remove_rows_later(live)
             live.ask(writer(live), CREATE.format(password=password), seconds=30)

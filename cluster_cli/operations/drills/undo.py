@@ -3,6 +3,7 @@
 from collections.abc import Callable, Mapping
 
 from cluster_cli.base.errors import ClusterError
+from cluster_cli.databases.active_site import active_site
 from cluster_cli.databases.live import CLIENTS, Live
 from cluster_cli.databases.shell import writer
 from cluster_cli.lab.workspace_lab import lab_of
@@ -45,7 +46,8 @@ def end(workspace: Workspace, leftover: Leftover) -> None:
 
 def remove_rows(workspace: Workspace, leftover: Leftover) -> None:
     """Remove the test schema and the test user of a drill from a database."""
-    live = Live(leftover["database"], workspace.topology.databases[leftover["database"]], workspace)
+    name = leftover["database"]
+    live = active_site(Live(name, workspace.topology.databases[name], workspace))
     live.ask(writer(live), REMOVE)
     live.on_all(live.nodes, lambda node: live.run(node, f"systemctl stop {TIMER}.timer"))
 

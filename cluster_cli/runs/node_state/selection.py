@@ -14,7 +14,7 @@ RECORD_SECONDS = 86400  # roles must be applied once a day, to renew certificate
 SHARED = ("base", "network", "ssh_trust", "firewall", "hardening", "access", "ntp", "certificates", "audit")
 DATABASE = frozenset(role for stage in STAGES if stage.name == "database" for role in stage.roles)
 # The roles that are applied again if the state of the kind `databases` has changed (see program.py).
-WITH_DATA = DATABASE.union(*(stage.roles for stage in STAGES if stage.name in ("backup", "standby")))
+WITH_DATA = DATABASE.union(*(stage.roles for stage in STAGES if stage.name in ("sites", "backup", "standby")))
 
 
 @dataclass(frozen=True)

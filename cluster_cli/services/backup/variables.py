@@ -178,4 +178,5 @@ def database_for_role(topology: Topology, backup: Backup, name: str, database: D
 
 def topology_hash(topology: Topology, database: str) -> str:
     """Return a hash of a database's section in the topology, which is stored with each backup."""
-    return hashlib.sha256(topology.databases[database].model_dump_json().encode()).hexdigest()[:16]
+    section = topology.databases[database].model_dump_json(exclude={"second_site"})
+    return hashlib.sha256(section.encode()).hexdigest()[:16]

@@ -7,6 +7,7 @@ from cluster_cli.topology.databases import Database
 from cluster_cli.topology.fields import SECOND
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.monitoring import Monitoring
+from cluster_cli.topology.site_pairs import pair_of
 
 
 def alerts(topology: Topology, monitoring: Monitoring) -> Iterator[Alert]:
@@ -16,7 +17,7 @@ def alerts(topology: Topology, monitoring: Monitoring) -> Iterator[Alert]:
         return
     yield Alert(
         "DatabaseNoWriter",
-        absent("cluster_database_writable", "database", known),
+        " or ".join(no_writer(topology, name) for name, each in known.items() if not each.second_site),
         "critical",
         "no node of database <database> takes writes",
         now,
@@ -55,6 +56,14 @@ def alerts(topology: Topology, monitoring: Monitoring) -> Iterator[Alert]:
     yield from replicating({name: each for name, each in known.items() if each.mode == "replication"}, now)
     yield from grouped({name: each for name, each in known.items() if each.mode != "replication"}, now)
     yield from standing_by({name: each for name, each in known.items() if each.standby}, now)
+
+
+def no_writer(topology: Topology, name: str) -> str:
+    """Return PromQL that has a result if no node of a database takes writes, at either of its sites."""
+    if (pair := pair_of(topology, name)) is None:
+        return absent("cluster_database_writable", "database", [name])
+    writable = f'cluster_database_writable{{database=~"{"|".join(pair.sites)}"}} == 1'
+    return f'label_replace(absent({writable}), "database", "{name}", "", "")'
 
 
 def replicating(known: dict[str, Database], now: int) -> Iterator[Alert]:

@@ -11,6 +11,7 @@ from cluster_cli.topology.by_node import database_of
 from cluster_cli.topology.databases import REPLICATION_ACCOUNT, Database
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.names import domain_id, group_name
+from cluster_cli.topology.site_pairs import first_site, pair_of
 
 
 def galera_vars(topology: Topology, name: str) -> dict[str, Any]:
@@ -19,10 +20,12 @@ def galera_vars(topology: Topology, name: str) -> dict[str, Any]:
     if found is None:
         return {}
     key, database = found
+    pair, secret = pair_of(topology, key), database_account(first_site(topology, key), REPLICATION_ACCOUNT)
     return server_vars(topology, name, "galera") | {
         "galera_members": members(topology, database),
         "galera_domain_id": domain_id(topology, key),
-        **({"galera_follower_secret": database_account(key, REPLICATION_ACCOUNT)} if database.standby else {}),
+        **({"galera_follower_secret": secret} if database.standby or pair else {}),
+        **({"galera_site": key} if pair else {}),
     }
 
 

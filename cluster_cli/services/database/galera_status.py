@@ -104,4 +104,6 @@ def next_command(name: str, row: Mapping[str, Any], node: str) -> str:
     """
     if not row["quorum"]["has"]:
         return f"cluster recover {name}"
+    if not node and not row["writable"]:
+        return f"cluster db unfence {name}"  # the group works, but its servers are read-only
     return f"cluster up --only database{f' --node {node}' if node else ''}"

@@ -10,6 +10,7 @@ from cluster_cli.topology.by_node import database_of
 from cluster_cli.topology.databases import REPLICATION_ACCOUNT
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.names import group_name
+from cluster_cli.topology.site_pairs import first_site, pair_of
 
 
 def group_replication_vars(topology: Topology, name: str) -> dict[str, Any]:
@@ -24,8 +25,9 @@ def group_replication_vars(topology: Topology, name: str) -> dict[str, Any]:
         "group_replication_members": [str(address_of[node]) for node in database.nodes],
         "group_replication_account": {
             "name": REPLICATION_ACCOUNT,
-            "secret": database_account(key, REPLICATION_ACCOUNT),
+            "secret": database_account(first_site(topology, key), REPLICATION_ACCOUNT),
         },
+        **({"group_replication_site": key} if pair_of(topology, key) else {}),
     }
 
 

@@ -12,7 +12,7 @@ from cluster_node.mysql.gtid_sets import GtidSet, union
 # MySQL's manual, "Performance Schema Replication Tables". The lag is the age of the oldest write being applied.
 SQL = """
 SELECT 'uuid', @@server_uuid;
-SELECT 'read_only', @@GLOBAL.super_read_only;
+SELECT 'read_only', @@GLOBAL.read_only;
 SELECT 'offline', @@GLOBAL.offline_mode;
 SELECT 'member', CONCAT_WS(' ', member_id, member_state, IF(member_role = '', '-', member_role), member_host)
   FROM performance_schema.replication_group_members;
@@ -134,6 +134,8 @@ def next_command(name: str, row: Mapping[str, Any], node: str) -> str:
     """Return the command that solves a problem of a node, or of the whole database if `node` is empty."""
     if not row["quorum"]["has"]:
         return f"cluster recover {name}"
+    if not node and not row["writable"]:
+        return f"cluster db unfence {name}"  # the group works, but its primary is read-only
     if node and row["nodes"][node]["state"] is not None:
         return f"cluster rejoin {node}"
     return f"cluster up --only database{f' --node {node}' if node else ''}"

@@ -15,6 +15,7 @@ from cluster_cli.topology.databases import (
 )
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.problems import FieldPath
+from cluster_cli.topology.site_pairs import other_site_nodes
 from cluster_cli.topology.sources import balancers_using, clients, nodes
 
 
@@ -28,7 +29,7 @@ def listeners(topology: Topology) -> Iterator[Listener]:
             balancers = nodes(topology, balancers_using(topology, node, DATABASE_PORT))
             sources = balancers if database.through else clients(topology)
             sources += () if database.mode == "galera" else members  # replicas use the same port as clients
-            sources += nodes(topology, tuple(database.standby))
+            sources += nodes(topology, (*database.standby, *other_site_nodes(topology, name)))
             yield Listener(path, node, DATABASE_PORT, f"database {name}", server, sources, address_of.get(node))
             checkers = nodes(topology, balancers_using(topology, node, DOORBELL))
             yield Listener(

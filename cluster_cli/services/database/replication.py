@@ -9,6 +9,7 @@ from cluster_cli.topology.by_node import database_of
 from cluster_cli.topology.databases import REPLICATION_ACCOUNT
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.names import domain_id
+from cluster_cli.topology.site_pairs import first_site, other_site_nodes, pair_of
 
 
 def replication_vars(topology: Topology, name: str) -> dict[str, Any]:
@@ -18,15 +19,13 @@ def replication_vars(topology: Topology, name: str) -> dict[str, Any]:
         return {}
     key, database = found
     address_of = cluster_addresses(topology)
+    followers = [str(address_of[node]) for node in (*database.standby, *other_site_nodes(topology, key))]
     return server_vars(topology, name, "replication") | {
         "replication_engine": database.engine,
         "replication_addresses": {node: str(address_of[node]) for node in database.nodes},
         "replication_domain_id": domain_id(topology, key),
-        "replication_secret": database_account(key, REPLICATION_ACCOUNT),
-        **(
-            {"replication_followers": [str(address_of[node]) for node in database.standby]}
-            if database.standby
-            else {}
-        ),
+        "replication_secret": database_account(first_site(topology, key), REPLICATION_ACCOUNT),
+        **({"replication_followers": followers} if followers else {}),
+        **({"replication_site": key} if pair_of(topology, key) else {}),
         **({"replication_delay": delay} if (delay := database.delay(name)) else {}),
     }

@@ -27,6 +27,7 @@ class NodeState:
         held: Whether an operator stopped it from applying changes.
         read_only: Whether its server is read-only.
         master: Whether it acknowledges a write only after a replica has received it.
+        site_primary: Whether it is the primary of one of two sites. It takes writes only at the active site.
         clients: The number of replicas that acknowledge its writes.
         stalled: The number of client sessions that wait for an acknowledgement.
         stalled_seconds: How long the oldest of these sessions has waited.
@@ -54,6 +55,7 @@ class NodeState:
     held: bool = False
     read_only: bool = True
     master: bool = False
+    site_primary: bool = False
     clients: int = 0
     stalled: int = 0
     stalled_seconds: int = 0
@@ -87,6 +89,11 @@ class NodeState:
     def writable(self) -> bool:
         """Return whether the node takes writes."""
         return self.follows_nobody and not self.read_only
+
+    @property
+    def leads(self) -> bool:
+        """Return whether the node takes writes, or would take them if its site were the active one."""
+        return self.writable or (self.site_primary and not self.fenced)
 
     @property
     def is_fenced_primary(self) -> bool:

@@ -148,7 +148,7 @@ def next_command(name: str, row: Mapping[str, Any], node: str) -> str:
     if len(row["writers"]) > 1:
         least_followed = min(row["writers"], key=lambda writer: row["nodes"][writer]["clients"])
         return f"cluster rejoin {least_followed} --dry-run"
-    if not row["writers"]:
+    if not row["writers"] and not row.get("read_only_site"):
         return f"cluster failover {name}"
     each = row["nodes"].get(node)
     if each and each["held"]:

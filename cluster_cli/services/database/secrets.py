@@ -7,22 +7,24 @@ from cluster_cli.contract.declarations import SecretDeclaration
 from cluster_cli.contract.secret_names import database_account
 from cluster_cli.topology.databases import REPLICATION_ACCOUNT
 from cluster_cli.topology.model import Topology
+from cluster_cli.topology.site_pairs import pairs
 
 
 def applications(topology: Topology) -> Iterator[str]:
     """Yield the names of the passwords of applications."""
     for name, database in topology.databases.items():
-        yield from (database_account(name, account) for account in database.accounts)
+        if not database.second_site:
+            yield from (database_account(name, account) for account in database.accounts)
 
 
 def followers(topology: Topology) -> Iterator[str]:
     """Yield the names of the passwords for replication."""
     for name, database in topology.databases.items():
-        if database.mode != "galera" or database.standby:
+        if not database.second_site and (database.mode != "galera" or database.standby or name in pairs(topology)):
             yield database_account(name, REPLICATION_ACCOUNT)
 
 
-STAGES = ("database", "standby")
+STAGES = ("database", "sites", "standby")
 SECRETS = (
     SecretDeclaration(
         database_account("<database>", REPLICATION_ACCOUNT),

@@ -13,6 +13,7 @@ from cluster_cli.topology.database_copies import standby_databases
 from cluster_cli.topology.databases import DATABASE_PORT, REPLICATION_ACCOUNT, Database
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.names import domain_id
+from cluster_cli.topology.site_pairs import first_site
 
 MEMORY_PERCENT = 40  # share of the node's memory for the buffer pools of all its standby servers together
 SECOND = 1000
@@ -43,7 +44,7 @@ def described(topology: Topology, node: str, name: str, database: Database) -> d
         "port": DATABASE_PORT,
         "domain": domain_id(topology, name),
         "delay": database.standby[node] // SECOND,
-        "secret": database_account(name, REPLICATION_ACCOUNT),
+        "secret": database_account(first_site(topology, name), REPLICATION_ACCOUNT),
         **server_options(database),
     }
 

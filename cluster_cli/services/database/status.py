@@ -15,6 +15,7 @@ from cluster_cli.services.database import standby_status as standby
 from cluster_cli.services.database.frontends import WRITE
 from cluster_cli.topology.databases import Database
 from cluster_cli.topology.model import Topology
+from cluster_cli.topology.site_pairs import balancers_of, first_site, pair_of, writer_candidates
 
 FENCES = {"mariadb": "/etc/mysql/mariadb.conf.d/99-fenced.cnf", "mysql": "/etc/mysql/conf.d/99-fenced.cnf"}
 
@@ -90,7 +91,22 @@ def described(
         },
     }
     row["spares"] = list(database.spares)
-    return row | mode.describe(database, nodes, chosen)
+    row |= mode.describe(database, nodes, chosen)
+    if pair_of(topology, name):  # one of the two sites is always read-only; the service `sites` checks which
+        row["read_only_site"] = has_quorum(row) and not row["writable"]
+    return row
+
+
+def has_quorum(row: Mapping[str, Any]) -> bool:
+    """Return whether enough nodes work for writes: a majority, or a primary that only its site keeps read-only."""
+    if row["quorum"]:
+        return bool(row["quorum"]["has"])
+    return bool(row["primary"] and row["nodes"][row["primary"]]["site_primary"] and not row["writers"])
+
+
+def is_working(row: Mapping[str, Any]) -> bool:
+    """Return whether a database takes writes, or is a site that is read-only although it works."""
+    return bool(row["writable"] or row.get("read_only_site"))
 
 
 def restore(found: Mapping[str, Outcome]) -> dict[str, str] | None:
@@ -139,7 +155,7 @@ def problems_of_all(name: str, row: Mapping[str, Any], *, unreachable: bool) -> 
         yield StatusProblem(f"database {name}: {restore['told']}", command)
     if row["fenced"]:
         yield StatusProblem(fenced(name), f"cluster db unfence {name}")
-    elif not row["writable"]:
+    elif not is_working(row):
         command = "cluster up" if unreachable else MODES[row["mode"]].next_command(name, row, "")
         yield StatusProblem(f"database {name}: no node takes writes", command)
 
@@ -166,12 +182,12 @@ def problems_of_nodes(
 
 def writer(answers: Answers, name: str) -> str | None:
     """Return the node to which all reachable load balancers send writes; None if they do not agree."""
-    database = answers.topology.databases[name]
-    balancer = answers.topology.load_balancers.get(database.through or "")
-    tables = answers.to("tables")
+    topology, tables = answers.topology, answers.to("tables")
+    backend, servers = f"{first_site(topology, name)}-{WRITE}", writer_candidates(topology, name)
     said = {
-        table_server(tables.get(node, NOT_RUN), f"{name}-{WRITE}", database.nodes)
-        for node in (balancer.nodes if balancer else ())
+        table_server(tables.get(node, NOT_RUN), backend, servers)
+        for balancer in balancers_of(topology, name)
+        for node in topology.load_balancers[balancer].nodes
     } - {None}
     return said.pop() if len(said) == 1 else None
 

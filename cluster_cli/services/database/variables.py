@@ -12,6 +12,7 @@ from cluster_cli.topology.databases import DATABASE_PORT, DOORBELL
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.monitoring import MONITORING_ACCOUNT
 from cluster_cli.topology.names import group_name
+from cluster_cli.topology.site_pairs import first_site
 
 NEVER = -1  # a maximum lag that no replica meets, so that the node serves no reads
 
@@ -35,7 +36,7 @@ def server_vars(topology: Topology, node: str, mode: str) -> dict[str, Any]:
         "accounts": [
             {
                 "name": account,
-                "secret": database_account(key, account),
+                "secret": database_account(first_site(topology, key), account),
                 "schemas": list(row.schemas),
                 "rights": row.rights,
             }

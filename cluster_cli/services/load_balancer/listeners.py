@@ -8,6 +8,7 @@ from cluster_cli.topology.addresses import LOOPBACK, cluster_addresses, frontend
 from cluster_cli.topology.load_balancers import LoadBalancer
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.problems import FieldPath
+from cluster_cli.topology.site_pairs import linked_balancers
 from cluster_cli.topology.sources import balancers_using, clients, nodes, probe_sources, statistics_readers
 
 AGREE_PORT = 10025  # for the stick tables with which haproxy nodes agree on the server of a backend
@@ -41,5 +42,10 @@ def balancer_listeners(topology: Topology, name: str, balancer: LoadBalancer, no
     if balancer.engine == "haproxy" and any(each.sticky == "source" for each in balancer.backends.values()):
         yield Listener(path, node, PEERS_PORT, f"the stick tables of {name}", "haproxy", (), LOOPBACK)
     if any(each.one_at_a_time for each in balancer.backends.values()):
-        others, at_home = nodes(topology, balancer.nodes), cluster_addresses(topology).get(node)
+        others, at_home = nodes(topology, agreeing_nodes(topology, name)), cluster_addresses(topology).get(node)
         yield Listener(path, node, AGREE_PORT, f"the balancers of {name}", "haproxy", others, at_home)
+
+
+def agreeing_nodes(topology: Topology, name: str) -> tuple[str, ...]:
+    """Return the nodes that share the stick tables of a load balancer, including those at another site."""
+    return tuple(node for each in linked_balancers(topology, name) for node in topology.load_balancers[each].nodes)

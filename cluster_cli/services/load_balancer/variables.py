@@ -7,7 +7,7 @@ from cluster_cli.contract.certificate_files import AUTHORITY, MONITORING, folder
 from cluster_cli.contract.connection import NO_PATHS, Access
 from cluster_cli.services.load_balancer.backend_variables import backends_vars
 from cluster_cli.services.load_balancer.frontend_variables import frontend_vars
-from cluster_cli.services.load_balancer.listeners import AGREE_PORT
+from cluster_cli.services.load_balancer.listeners import AGREE_PORT, agreeing_nodes
 from cluster_cli.topology.addresses import address_texts, frontend_addresses, traffic_addresses
 from cluster_cli.topology.by_node import balancer_of
 from cluster_cli.topology.caches import WATCHER, cache_account
@@ -37,7 +37,7 @@ def balancer_vars(topology: Topology, name: str, access: Access = NO_PATHS) -> d
                 for key, front in balancer.frontends.items()
             ],
             f"{prefix}_backends": backends_vars(topology, owner, access),
-            **(peers_vars(name, balancer, known) if prefix == "haproxy" else {}),
+            **(peers_vars(topology, name, owner, known) if prefix == "haproxy" else {}),
             **passwords_vars(topology, owner),
             f"{prefix}_stats": stats_vars(topology, balancer, managed),
             f"{prefix}_maxconn": balancer.max_connections,
@@ -47,13 +47,14 @@ def balancer_vars(topology: Topology, name: str, access: Access = NO_PATHS) -> d
     }
 
 
-def peers_vars(name: str, balancer: LoadBalancer, known: Mapping[str, str]) -> dict[str, Any]:
+def peers_vars(topology: Topology, name: str, balancer: str, known: Mapping[str, str]) -> dict[str, Any]:
     """Return the haproxy nodes that must agree on the server of a backend; empty if no backend needs it."""
-    if not any(backend.one_at_a_time for backend in balancer.backends.values()):
+    if not any(backend.one_at_a_time for backend in topology.load_balancers[balancer].backends.values()):
         return {}
+    peers = agreeing_nodes(topology, balancer)
     return {
         "haproxy_node": name,
-        "haproxy_peers": [{"name": node, "address": known[node], "port": AGREE_PORT} for node in balancer.nodes],
+        "haproxy_peers": [{"name": node, "address": known[node], "port": AGREE_PORT} for node in peers],
     }
 
 

@@ -35,7 +35,7 @@ SHARED_ALERTS = (
     *BACKUP_ALERTS,
 )
 MAX_AGE_INTERVALS = 3  # maximum age of metrics, in intervals
-DATABASE_ALERTS = ("DatabaseNoWriter", "DatabaseTwoWriters")
+DATABASE_ALERTS = ("DatabaseNoWriter", "DatabaseTwoWriters", "SiteNotFollowing", "SitesBothWritable")
 
 
 @dataclass(frozen=True)

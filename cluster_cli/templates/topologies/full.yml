@@ -213,6 +213,10 @@ databases:
     memory_percent: 40 # percentage of the node's memory for the InnoDB buffer pool
     backup: # overrides the section `backup` below for this database; `enabled: false` turns backups off
       incremental: "*-*-* 01,13:00"
+  # main-west: # a second site, which follows `main` and can take over
+  #   nodes: [db4, db5, db6]
+  #   through: edge
+  #   second_site: {of: main, witness: web1, lease: 10s, hook: announce.sh} # only `of` is required
 
 caches: # Redis or Valkey: a primary, its replicas, and Sentinels that promote a replica if the primary fails
   sessions:

@@ -6,6 +6,7 @@ from typing import Any
 from cluster_node.base.commands import run
 from cluster_node.base.mysql import Server
 from cluster_node.base.replica_status import ReplicaStatus
+from cluster_node.base.site_primary import CHANNEL
 from cluster_node.mariadb import gtid, replica
 from cluster_node.replication import paths
 from cluster_node.replication.engine import Engine, Statement
@@ -26,6 +27,7 @@ class MariaDB(Engine):
     start_applying, stop_applying = "START SLAVE SQL_THREAD", "STOP SLAVE SQL_THREAD"
     stop_receiving = "STOP SLAVE IO_THREAD"
     forget_source = "RESET SLAVE ALL"
+    forget_other_site = (f"STOP SLAVE '{CHANNEL}'", f"RESET SLAVE '{CHANNEL}' ALL")
     kill = "KILL HARD"
 
     close, open = "SET GLOBAL read_only = ON", "SET GLOBAL read_only = OFF"
@@ -37,6 +39,7 @@ class MariaDB(Engine):
     stop_waiting_for_replicas = (
         "SET GLOBAL rpl_semi_sync_master_enabled = OFF",
         "SET GLOBAL rpl_semi_sync_master_wait_no_slave = OFF",
+        "SET GLOBAL rpl_semi_sync_slave_enabled = ON",
     )
 
     def state(self, server: Server) -> dict[str, Any]:
@@ -55,8 +58,8 @@ class MariaDB(Engine):
             "acknowledges": semi_sync.get("rpl_semi_sync_slave_status") == "ON",
         }
 
-    def replica_status(self, server: Server) -> ReplicaStatus | None:
-        return replica.replica_status(server)
+    def replica_status(self, server: Server, channel: str = "") -> ReplicaStatus | None:
+        return replica.replica_status(server, channel)
 
     def never_used(self, server: Server, settings: Settings) -> bool:  # noqa: ARG002
         return not server.value("SELECT @@gtid_binlog_state") and not server.value("SELECT @@gtid_slave_pos")

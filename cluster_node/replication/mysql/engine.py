@@ -10,6 +10,7 @@ from cluster_node.base.commands import run, systemctl
 from cluster_node.base.errors import RefusedError
 from cluster_node.base.mysql import Server
 from cluster_node.base.replica_status import ReplicaStatus
+from cluster_node.base.site_primary import CHANNEL
 from cluster_node.mysql import replica
 from cluster_node.mysql.remote import RemoteServer
 from cluster_node.mysql.replica import without_spaces
@@ -41,12 +42,16 @@ class MySQL(Engine):
     start_applying, stop_applying = "START REPLICA SQL_THREAD", "STOP REPLICA SQL_THREAD"
     stop_receiving = "STOP REPLICA IO_THREAD"
     forget_source = "RESET REPLICA ALL"
+    forget_other_site = (f"STOP REPLICA FOR CHANNEL '{CHANNEL}'", f"RESET REPLICA ALL FOR CHANNEL '{CHANNEL}'")
     kill = "KILL"
 
     close, open = "SET GLOBAL super_read_only = ON", "SET GLOBAL read_only = OFF"  # each sets both variables
     let_root_write = "SET GLOBAL super_read_only = OFF"  # read_only stays ON
     wait_for_replicas = ("SET GLOBAL rpl_semi_sync_source_enabled = ON",)
-    stop_waiting_for_replicas = ("SET GLOBAL rpl_semi_sync_source_enabled = OFF",)
+    stop_waiting_for_replicas = (
+        "SET GLOBAL rpl_semi_sync_source_enabled = OFF",
+        "SET GLOBAL rpl_semi_sync_replica_enabled = ON",
+    )
 
     def state(self, server: Server) -> dict[str, Any]:
         """See the base class. `master` is false if the server timed out waiting for replicas."""
@@ -66,15 +71,15 @@ class MySQL(Engine):
             "acknowledges": semi_sync.get("rpl_semi_sync_replica_status") == "ON",
         }
 
-    def replica_status(self, server: Server) -> ReplicaStatus | None:
-        return replica.replica_status(server)
+    def replica_status(self, server: Server, channel: str = "") -> ReplicaStatus | None:
+        return replica.replica_status(server, channel)
 
     def never_used(self, server: Server, settings: Settings) -> bool:
         return not server.rows("SELECT 1 FROM mysql.user WHERE user = %s", settings.user)
 
     def stored_password(self, server: Server) -> str | None:
         """Read the password from the server's tables (MySQL's manual, "Replication Metadata Repositories")."""
-        rows = server.rows("SELECT User_password AS password FROM mysql.slave_master_info")
+        rows = server.rows("SELECT User_password AS password FROM mysql.slave_master_info WHERE Channel_name = ''")
         return rows[0]["password"] if rows else None
 
     def is_configured(self, server: Server) -> bool:

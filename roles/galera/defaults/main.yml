@@ -16,8 +16,10 @@ galera_authority: /etc/cluster/certificates/ca.pem
 galera_schemas: []
 # Accounts of applications. meta/argument_specs.yml describes their fields.
 galera_accounts: []
-# Name of the secret with the replication password of standby servers (role standby). Empty if there are none.
+# Name of the secret with the replication password of standby servers and of another site. Empty if there are none.
 galera_follower_secret: ''
+# Name of this site, if the database has two. A new server then starts read-only, until role sites makes it writable.
+galera_site: ''
 # Nodes that are permanently lost. Only `cluster recover --without` sets this, for one run.
 galera_lost: []
 # System account that may monitor the server over its socket. Empty for none.

@@ -64,7 +64,10 @@ argument_specs:
             description: The account's privileges on its schemas.
       galera_follower_secret:
         type: str
-        description: Name of the secret with the replication password of standby servers. Empty if there are none.
+        description: Name of the secret with the replication password of standby servers and of another site. Empty for none.
+      galera_site:
+        type: str
+        description: Name of this site, if the database has two. A new server then starts read-only (see role sites).
       galera_lost:
         type: list
         elements: str

@@ -4,6 +4,7 @@
     schemas: "{{ galera_schemas }}"
     accounts: "{{ __galera_logins }}"
     watcher: "{{ galera_watcher }}"
+    site: "{{ galera_site }}"
     replication_passwords: >-
       {{ lookup('cluster.core.secret', galera_follower_secret, valid=true) if galera_follower_secret else [] }}
   vars:

@@ -19,9 +19,18 @@
     healthy: "{{ __galera_healthy }} && {{ __galera_has_other_members }}"
     in_use: "{{ __galera_in_use }}"
 
+- name: Find out whether the node has been in its group
+  ansible.builtin.stat:
+    path: /var/lib/mysql/grastate.dat
+    get_checksum: false
+  register: __galera_saved_state
+  when: galera_site | length > 0
+
 - name: Write the configuration, and install the program that reads the state of the node
   cluster.core.managed_files:
-    files: "{{ __galera_files + lookup('cluster.core.program', 'galera.state', path=__galera_state_program) }}"
+    files: >-
+      {{ __galera_files + lookup('cluster.core.program', 'galera.state', path=__galera_state_program)
+         + ([] if galera_site else __galera_files_of_sites) }}
   vars:
     __galera_files:
       - path: "{{ __galera_config_file }}"
@@ -30,6 +39,9 @@
       - path: "{{ __galera_settings_file }}"
         content: "{{ lookup('cluster.core.template', 'settings.cnf.j2') }}"
         validate: "{{ __galera_check_config }}"
+      - path: /etc/mysql/mariadb.conf.d/92-new-site.cnf
+        content: "{{ lookup('cluster.core.template', 'new-site.cnf.j2') if galera_site else '' }}"
+        state: "{{ ('kept' if __galera_saved_state.stat.exists else 'present') if galera_site else 'absent' }}"
       - path: /etc/systemd/system/mariadb.service.d/50-cluster.conf
         content: "{{ lookup('cluster.core.template', 'drop-in.conf.j2') }}"
         validate: ls /usr/share/zoneinfo/{{ galera_time_zone }} # the drop-in sets this time zone

@@ -10,6 +10,11 @@ __galera_check_config: sh -c 'mariadbd --defaults-file="$0" --user=mysql --help 
 __galera_pending_file: /var/lib/cluster/mariadb-settings
 __galera_state_program: /usr/local/lib/cluster/galera-look
 
+# What role sites leaves behind if a database no longer has two sites.
+__galera_files_of_sites:
+  - {path: /etc/mysql/mariadb.conf.d/93-site.cnf, state: absent}
+  - {path: /run/cluster-sites/permit, state: absent}
+
 # With socket activation, any client connection would start the server, so these units are masked.
 __galera_sockets: [mariadb.socket, mariadb-extra.socket]
 

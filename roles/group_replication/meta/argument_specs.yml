@@ -26,6 +26,9 @@ argument_specs:
         type: list
         elements: str
         description: Addresses of all members of the group.
+      group_replication_site:
+        type: str
+        description: Name of this site, if the database has two. Only role sites then makes the primary writable.
       group_replication_server_id:
         type: int
         description: Server ID, unique in the group.

@@ -32,6 +32,9 @@
       - path: "{{ __group_replication_settings_file }}"
         content: "{{ lookup('cluster.core.template', 'settings.cnf.j2') }}"
         validate: mysqld --defaults-file=%s --user=mysql --validate-config
+      - path: /etc/mysql/conf.d/93-site.cnf
+        content: "{{ lookup('cluster.core.template', 'site.cnf.j2') }}"
+        state: "{{ 'present' if group_replication_site else 'absent' }}"
       - path: /etc/apparmor.d/local/usr.sbin.mysqld
         content: "{{ lookup('ansible.builtin.file', role_path ~ '/../replication/files/mysql/apparmor') }}\n"
       - path: "{{ __group_replication_drop_in }}"

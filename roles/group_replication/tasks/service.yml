@@ -13,6 +13,7 @@
     passwords: "{{ lookup('cluster.core.secret', group_replication_account.secret, valid=true) }}"
     config: "{{ __group_replication_restart_config }}"
     join: "{{ __group_replication_join_service }}"
+    site: "{{ group_replication_site }}"
   vars:
     __group_replication_restart_config:
       ["{{ __group_replication_config_file }}", "{{ __group_replication_settings_file }}", "{{ __group_replication_drop_in }}"]

@@ -48,7 +48,9 @@ __replication_write_authorities: >-
 
 # Succeeds if the server answers. A replica must also have applied the changes that it received, unless it is a delayed replica.
 __replication_healthy: python3 {{ __replication_program }} healthy
-__replication_is_primary: "{{ __replication_engine.client | join(' ') }} -BNe 'SELECT @@read_only' | grep -qx 0"
+__replication_is_primary: >-
+  {{ __replication_engine.client | join(' ') }} -BNe 'SELECT @@read_only' | grep -qx 0
+  {% if replication_site %}|| python3 {{ __replication_program }} look | grep -q 'site_primary.: true'{% endif %}
 
 __replication_logins: >-
   {%- set found = [] -%}

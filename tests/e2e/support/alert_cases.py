@@ -10,11 +10,13 @@ from typing import Any
 from cluster_cli.render.cluster import cluster_of
 from cluster_cli.render.load import parse
 from cluster_cli.services.monitoring.alerts import groups
+from cluster_cli.services.sites.service import SITES
 from cluster_cli.topology.model import Topology
 
 from .command import CHECKOUT
 
 TOPOLOGY = CHECKOUT / "tests" / "golden" / "inventories" / "monitoring.yml"  # has everything that can be monitored
+TWO_SITES = CHECKOUT / "inventories" / "two-sites" / "topology.yml"  # for the alerts that TOPOLOGY lacks
 WATCHER = "mon1"
 STEP = 15  # seconds between two values of a series
 MARGIN = 120  # seconds that a rule may take to fire, in addition to its `for`
@@ -77,6 +79,8 @@ def one(series: str, wrong: float, well: float, *, says: str = "", **labels: str
     return {name: always(wrong)}, {name: always(well)}, labels, says
 
 
+FOLLOWING = 'cluster_site_following{database="main",group="west"}'
+SITE_WRITES = 'cluster_site_writable{{database="main",group="{}"}}'
 UP = 'up{job="node",instance="lb1"}'
 DISK = {"instance": "db1", "mountpoint": "/"}
 AVAIL, SIZE = (f'node_filesystem_{what}_bytes{{instance="db1",mountpoint="/"}}' for what in ("avail", "size"))
@@ -460,6 +464,14 @@ CASES: tuple[Case, ...] = (
         "StandbyLagging",
         *one("cluster_standby_lag_seconds", 665, 610, says="11m 5s", instance="mon1", database="orders"),
     ),
+    Case("SiteNotFollowing", {FOLLOWING: always(0)}, {FOLLOWING: always(1)}, {"database": "main"}),
+    Case("SiteLagging", *one("cluster_site_delay_seconds", 65, 2, says="1m 5s", database="main", group="west")),
+    Case(
+        "SitesBothWritable",
+        {SITE_WRITES.format("east"): always(1), SITE_WRITES.format("west"): always(1)},
+        {SITE_WRITES.format("east"): always(1), SITE_WRITES.format("west"): always(0)},
+        {"database": "main"},
+    ),
     Case("QuorumLost", *one("cluster_database_quorum", 0, 1, instance="db1", database="main")),
     Case("GroupSmall", *one("cluster_database_members", 2, 3, says="2", instance="my1", database="books")),
     Case(
@@ -563,6 +575,19 @@ def rules(known: Topology) -> Rules:
     return [rule for group in groups(cluster_of(known), WATCHER) for rule in group["rules"]]
 
 
+def all_groups() -> list[dict[str, Any]]:
+    """Return the groups of rules of the topology with all services, and one with the alerts about sites."""
+    sites = parse(TWO_SITES.read_text(encoding="utf-8") + "monitoring: {nodes: [witness1]}\n")
+    assert sites.monitoring
+    site_rules = [alert.as_rule() for alert in SITES.alerts(sites, sites.monitoring)]
+    return [*groups(cluster_of(topology()), WATCHER), {"name": "sites", "rules": site_rules}]
+
+
+def all_rules() -> Rules:
+    """Return the rules of all groups."""
+    return [rule for group in all_groups() for rule in group["rules"]]
+
+
 def templated(text: str) -> str:
     """Return a summary in the syntax of Prometheus, as the role prometheus does."""
     text = text.replace("<value>", "{{ $value | humanize }}")
@@ -601,15 +626,15 @@ def write(folder: Path) -> None:
     Each group has its own files, and long cases have larger steps, because promtool evaluates all rules of a file
     every time.
     """
-    known = topology()
-    for group in json.loads(json.dumps(groups(cluster_of(known), WATCHER))):
+    known = all_rules()
+    for group in json.loads(json.dumps(all_groups())):
         firing = {rule["alert"]: rule for rule in group["rules"] if "alert" in rule}
         for rule in firing.values():
             rule["annotations"]["summary"] = templated(rule["annotations"]["summary"])
         file = f"rules-{group['name']}.yml"
         (folder / file).write_text(json.dumps({"groups": [group]}))
         tests = once(
-            unit_test(case, rules(known), fires=fires)
+            unit_test(case, known, fires=fires)
             for case in CASES
             for fires in (True, False)
             if case.alert in firing

@@ -60,8 +60,10 @@ def test_node_accepts_reads_unless_it_is_delayed(node, observed):
     assert write in ("200", "503")
 
 
-def test_a_node_accepts_writes_unless_the_database_is_fenced(databases, fences, observed_on):
+def test_a_node_accepts_writes_unless_the_database_is_fenced(databases, fences, paired, observed_on):
     for name, database in databases.items():
+        if name in paired:
+            continue
         answers = {node: observed_on(node)["itself"].stdout.split()[:1] for node in database.nodes}
         writers = [node for node, answer in answers.items() if answer == ["200"]]
         if name in fences:

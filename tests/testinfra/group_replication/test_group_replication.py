@@ -41,7 +41,7 @@ def test_all_nodes_are_in_the_group(node, observed):
     assert {address for _, address, _, _ in found} == set(node.vars["group_replication_members"])
 
 
-def test_all_nodes_agree_on_one_primary(databases, fences, observed_on):
+def test_all_nodes_agree_on_one_primary(databases, fences, paired, observed_on):
     for name, database in databases.items():
         if database.mode != "group_replication":
             continue
@@ -50,7 +50,7 @@ def test_all_nodes_agree_on_one_primary(databases, fences, observed_on):
         primaries = {tuple(at for _, at, _, role in found if role == "PRIMARY") for found in roles.values()}
         assert [len(each) for each in primaries] == [1], primaries
         writable = [node for node, each in seen.items() if "closed" in each and is_open(each["closed"])]
-        assert len(writable) == (0 if name in fences else 1), (name, writable)
+        assert name in paired or len(writable) == (0 if name in fences else 1), (name, writable)
 
 
 def is_open(outcome):

@@ -74,6 +74,7 @@ FOLLOWS = {
     "mariadb": {"rpl_semi_sync_master_enabled": "OFF", "read_only": "ON"},
     "mysql": {"rpl_semi_sync_source_enabled": "OFF", "super_read_only": "ON"},
 }
+ACKNOWLEDGES = {"mariadb": "rpl_semi_sync_slave_enabled", "mysql": "rpl_semi_sync_replica_enabled"}
 LONGEST = {
     "mariadb": ("rpl_semi_sync_master_timeout", 10**15),
     "mysql": ("rpl_semi_sync_source_timeout", 2**32 - 2),
@@ -119,7 +120,7 @@ def test_node_is_the_primary_or_replicates_from_it(node, databases, fences, obse
         assert shown["master"], "the node is neither a replica nor a semi-synchronous primary"
         assert shown["clients"] > 0, "no replica acknowledges the primary's writes"
         closed = any(node.name in databases[name].nodes for name in fences)
-        assert shown["read_only"] == closed, (
+        assert shown["read_only"] == closed or shown["site_primary"], (
             "the primary is read-only without a fence, or writable despite a fence"
         )
     else:
@@ -152,6 +153,8 @@ def test_servers_start_read_only(node, observed):
 def test_acknowledged_writes_are_on_disk_and_on_a_replica(node, observed):
     engine, found = node.vars["replication_engine"], table(observed["variables"])
     expected = DURABLE[engine] | (FOLLOWS if look(observed).get("follows") else WAITS)[engine]
+    if look(observed).get("site_primary"):  # it must not acknowledge the writes of the other site
+        del expected[ACKNOWLEDGES[engine]]
     assert {name: found[name] for name in expected} == expected
     name, least = LONGEST[engine]
     assert int(found[name]) > least

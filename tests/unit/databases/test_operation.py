@@ -2,6 +2,7 @@
 
 from contextlib import nullcontext
 from dataclasses import dataclass, field
+from types import SimpleNamespace
 from typing import Any, cast
 
 import pytest
@@ -40,6 +41,7 @@ class FakeDatabase:
     name: str = "main"
     database: Database = field(default_factory=lambda: TOPOLOGY.databases["main"])
     nodes: tuple[str, ...] = ("db1", "db2", "db3")
+    workspace: Any = field(default_factory=lambda: SimpleNamespace(topology=TOPOLOGY))
 
     def run(self, node: str, _command: str, **_: Any) -> Answer:
         text = self.answers[node]

@@ -4,4 +4,5 @@
     schemas: "{{ replication_schemas }}"
     accounts: "{{ __replication_logins }}"
     watcher: "{{ replication_watcher }}"
+    site: "{{ replication_site }}"
   no_log: true # the arguments contain passwords

@@ -38,8 +38,13 @@ class MariaDB(Server):
     def __init__(self, position: str, logs: dict[str, tuple[str, list[str]]]) -> None:
         super().__init__()
         self.position, self.logs = position, logs
+        self.from_other_site = ""  # the last transaction that was replicated from another site
 
     def value(self, sql: str, *values: str) -> str:
+        if "cluster_site" in sql or "slave_pos" in sql:
+            return self.from_other_site
+        if "domain_id" in sql or "binlog_state" in sql:
+            return "1" if "domain_id" in sql else self.position
         return self.position if "gtid_binlog_pos" in sql.lower() and not values else self.logs[values[0]][0]
 
     def events(self, name: str) -> list[tuple[str, str]]:

@@ -143,3 +143,16 @@ def test_stream_is_a_tar(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> Non
         about = json.load(tar.extractfile("about.json"))  # type: ignore[arg-type]
         assert about == {"start": "1-1-5", "position": "1-1-9", "files": ["b1", "b2"]}
         assert tar.extractfile("b1").read() == b"x" * 1000  # type: ignore[union-attr]
+
+
+def test_a_copied_node_of_a_second_site_does_not_hide_its_missing_logs(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Its first log claims to begin after 210, but the data was copied at 411."""
+    logs = {"b1": ("1-2-210", []), "b2": ("1-2-210", ["1-1-412"]), "b3": ("1-1-412", [])}
+    server = connected(monkeypatch, MariaDB("1-1-412", logs))
+    server.from_other_site = "1-1-412"
+    assert [binlogs.have_all_after(MARIADB, each) for each in ("1-1-400", "1-1-411")] == [False, True]
+    with pytest.raises(RequestError, match="no longer in the binary logs"):
+        binlogs.after(MARIADB, "1-1-400")
+    assert MARIADB.knows_position(server)
+    server.position = "1-2-210"  # before its first transaction
+    assert not MARIADB.knows_position(server)

@@ -1,6 +1,7 @@
 """The state of a MySQL group, and the decisions of commands, from the answers of its nodes."""
 
 from dataclasses import dataclass, field
+from types import SimpleNamespace
 from typing import Any, cast
 
 import pytest
@@ -94,6 +95,7 @@ class FakeDatabase:
     name: str = "main"
     database: Database = field(default_factory=lambda: TOPOLOGY.databases["main"])
     nodes: tuple[str, ...] = tuple(UUIDS)
+    workspace: Any = field(default_factory=lambda: SimpleNamespace(topology=TOPOLOGY))
 
     def run(self, node: str, _command: str, **_: Any) -> Answer:
         text = self.answers[node]

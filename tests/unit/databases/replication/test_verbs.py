@@ -71,7 +71,9 @@ class FakeDatabase:
     nodes: tuple[str, ...] = ("db1", "db2", "db3")
     did: list[str] = field(default_factory=list)
     note: str = ""
-    workspace: Any = field(default_factory=lambda: SimpleNamespace(paths=SimpleNamespace(topology=TOPOLOGY_FILE)))
+    workspace: Any = field(
+        default_factory=lambda: SimpleNamespace(topology=TOPOLOGY, paths=SimpleNamespace(topology=TOPOLOGY_FILE))
+    )
 
     def run(self, node: str, command: str, **_: Any) -> Answer:
         shown = self.answers[node]

@@ -182,7 +182,7 @@ def use_model(monkeypatch: pytest.MonkeyPatch) -> Callable[[DatabaseModel], None
             "fetch_last_logs": lambda *_: None,
             "next_sequence": lambda *_: 2_000_000,
             "used_gtids": lambda _live, _running, before: GtidSet.parse(WHOLE if before else SPENT),
-            "record_new_history": model.new_history, "join_nodes": model.join, "unfence": unfence,
+            "mark_new_history": model.new_history, "join_nodes": model.join, "unfence": unfence,
             "mode_of": lambda live: replace(mode_of(live), readmission=unchecked),
             "restore_to_scratch": model.restored, "backup_nodes": lambda *_: (),
             "run_unit": lambda *_: {}, "domain_id": lambda *_: 1,

@@ -11,7 +11,7 @@ from cluster_cli.services.monitoring.alerts import groups
 from tests.e2e.support import alert_cases
 
 ROOT = alert_cases.CHECKOUT
-ALL = alert_cases.rules(alert_cases.topology())
+ALL = alert_cases.all_rules()
 RULES = [rule for rule in ALL if "alert" in rule]
 SMALL = "name: s\nprovider: podman\nnetwork: {subnet: 192.0.2.0/24}\nnodes: {a: {}}\n"
 

@@ -42,6 +42,10 @@ options:
     type: str
     choices: [look, begin, join]
     default: look
+  site:
+    description: Name of this site, if the database has two. The group then does not make its primary writable.
+    type: str
+    default: ''
   copy: {description: Let a node without data clone all data of another node., type: bool, default: false}
 author: the cluster maintainers
 """
@@ -73,6 +77,12 @@ SELECT received_transaction_set FROM performance_schema.replication_connection_s
 READ_ONLY = """SELECT @@GLOBAL.super_read_only;
 SELECT enabled FROM mysql.replication_group_member_actions
   WHERE name = 'mysql_disable_super_read_only_if_primary'"""
+SITE_SETTINGS = "/etc/cluster/sites.json"
+ANY_TABLE = f"SELECT 1 FROM information_schema.tables WHERE table_schema NOT IN {SYSTEM_SCHEMAS} LIMIT 1"
+KEEP_READ_ONLY = """SET GLOBAL super_read_only = OFF;
+SELECT group_replication_disable_member_action(
+  'mysql_disable_super_read_only_if_primary', 'AFTER_PRIMARY_ELECTION');
+SET GLOBAL super_read_only = ON"""
 # The package's postinst script runs these statements in a new data directory.
 FIRST_STATEMENTS = """USE mysql;
 INSTALL PLUGIN auth_socket SONAME 'auth_socket.so';
@@ -112,11 +122,28 @@ class Node:
     def is_new(self, has):
         """Return whether the node has no user data and never was in this group."""
         schemas = {row[0] for row in self.server.query("SHOW DATABASES")}
-        return schemas <= set(SYSTEM_SCHEMAS) and self.params["group"] not in has
+        return schemas <= set(SYSTEM_SCHEMAS) and not self.was_member(has)
 
     def is_foreign(self, has):
         """Return whether the node has user data and never was in this group."""
-        return self.params["group"] not in has and not self.is_new(has)
+        return not self.was_member(has) and not self.is_new(has)
+
+    def was_member(self, has):
+        """Return whether the node has transactions of this group, or data of a database with two sites."""
+        return self.params["group"] in has or self.has_site_history()
+
+    def has_site_history(self):
+        """Return whether the database has two sites, and one of them has written this data."""
+        return bool(self.params["site"] and self.server.query("SHOW TABLES IN mysql LIKE 'cluster\\_site'"))
+
+    def service_decides(self):
+        """Return whether only role sites may make the primary writable.
+
+        A running database that is getting its second site keeps working until that role has run.
+        """
+        if not self.params["site"]:
+            return False
+        return os.path.exists(SITE_SETTINGS) or self.has_site_history() or not self.server.query(ANY_TABLE)
 
     def ensure_running(self):
         """Start the server if it does not run. Restart it if its configuration changed and it is in no group."""
@@ -194,6 +221,8 @@ class Node:
         self.discard_own_transactions()
         self.add_purged_transactions()
         self.ensure_account("OFFLINE")
+        if service_decides := self.service_decides():
+            self.server.query(KEEP_READ_ONLY)
         self.server.query("SET GLOBAL offline_mode = ON; SET GLOBAL group_replication_bootstrap_group = ON")
         try:
             rc, out, err = self.module.run_command(Server.CLIENT, data="START GROUP_REPLICATION")
@@ -202,6 +231,8 @@ class Node:
         if rc != 0:
             self.fail(f"cannot start the group: {err.strip()}")
         self.wait("the group to be ready", self.is_primary)
+        if service_decides and not self.has_site_history():
+            self.server.query("SET GLOBAL super_read_only = OFF")  # root must create the accounts of a new site
 
     def join(self):
         """Start the unit that joins the group, and wait until the node has all data.
@@ -280,6 +311,7 @@ def main():
             "join": {"type": "str", "default": "cluster-group-join"},
             "timeout": {"type": "int", "default": 3600},
             "step": {"type": "str", "choices": ["look", "begin", "join"], "default": "look"},
+            "site": {"type": "str", "default": ""},
             "copy": {"type": "bool", "default": False},
         },
         supports_check_mode=True,

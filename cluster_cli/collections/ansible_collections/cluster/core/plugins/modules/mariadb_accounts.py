@@ -2,9 +2,11 @@
 """Manage the schemas and accounts of a MariaDB server, as root over its socket."""
 
 import hashlib
+import json
 import os
 import re
 import time
+from pathlib import Path
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cluster.core.plugins.module_utils.database_accounts import (
@@ -29,6 +31,12 @@ options:
     type: list
     elements: str
     default: []
+  site:
+    description:
+      - Name of this site, if the database has two. Nothing is changed while the other site is active, because its
+        changes are replicated to this one.
+    type: str
+    default: ''
 extends_documentation_fragment: [cluster.core.database_accounts]
 author: the cluster maintainers
 """
@@ -47,6 +55,7 @@ statements: {description: Executed statements without passwords., type: list, el
 
 
 SOCKET = "/run/mysqld/mysqld.sock"
+SITE_REPORTS = "/run/cluster-sites"
 REPLICA_SECONDS = 60  # how long to wait for a replica to acknowledge; a restarted replica needs less
 REPLICATE = "REPLICATION SLAVE"
 REPLICATION_ACCOUNT = {"name": "cluster_replication", "schemas": [], "rights": REPLICATE}
@@ -153,14 +162,26 @@ def require_acknowledgement(module, server):
         time.sleep(1)
 
 
+def follows_other_site(server, site):
+    """Return whether the other site is the active one, or wrote the data last (see cluster_node/sites)."""
+    if not site:
+        return False
+    reports = [json.loads(path.read_text(encoding="utf-8")) for path in Path(SITE_REPORTS).glob("*.json")]
+    if any(each["state"] and each["state"]["site"] == site != each["record"]["active"] for each in reports):
+        return True
+    has_table = server.query("SHOW TABLES IN mysql LIKE 'cluster\\_site'")
+    return bool(has_table) and server.query("SELECT site FROM mysql.cluster_site") not in ([], [[site]])
+
+
 def main():
     passwords = {"type": "list", "elements": "str", "default": [], "no_log": True}
-    module = AnsibleModule(
-        argument_spec={**ARGUMENTS, "replication_passwords": passwords}, supports_check_mode=True
-    )
+    arguments = {**ARGUMENTS, "replication_passwords": passwords, "site": {"type": "str", "default": ""}}
+    module = AnsibleModule(argument_spec=arguments, supports_check_mode=True)
     server, params = Server(module), module.params
     if module.check_mode and not os.path.exists(SOCKET):  # `cluster plan` before the first run
         module.exit_json(changed=True, statements=[])
+    if follows_other_site(server, params["site"]):
+        module.exit_json(changed=False, statements=[])
     schemas, accounts = match_schema_case(server, params)
     replication = {**REPLICATION_ACCOUNT, "passwords": params["replication_passwords"]}
     wanted = [*accounts, *([replication] if replication["passwords"] else [])]

@@ -79,7 +79,7 @@ def plan(states: Mapping[str, NodeState], members: Sequence[str]) -> Plan:
         return refused_plan(
             reason, states, members, f"choose the node whose data is kept; on each other node: {MOVE_DATA}"
         )
-    writers = [name for name in members if name in states and states[name].writable]
+    writers = [name for name in members if name in states and states[name].leads]
     if len(writers) > 1:
         return refused_plan(
             f"{' and '.join(writers)} both take writes",

@@ -28,7 +28,7 @@ class Successor:
 
 def successor(states: Mapping[str, NodeState], members: Sequence[str]) -> Successor:
     """Return the replica that takes over if the primary has to restart. All replicas must be healthy."""
-    writers = [name for name in members if name in states and states[name].writable]
+    writers = [name for name in members if name in states and states[name].leads]
     if len(writers) != 1:
         return Successor(why="not exactly one node takes writes")
     old = writers[0]

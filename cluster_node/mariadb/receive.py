@@ -1,49 +1,62 @@
-"""Receive the files of a copy."""
+"""Receive a copy of a database from one of its nodes (role backup_source)."""
 
 import secrets
 import subprocess
 import time
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable
 from contextlib import suppress
 from typing import IO, Any
 
+from cluster_node.base.commands import run
 from cluster_node.base.copy_source import CopySource, SourceError
 from cluster_node.base.errors import RefusedError
-from cluster_node.standby.progress import report
+from cluster_node.mariadb.rollback import roll_back
 
 REPORT_SECONDS = 0.5
 
 
-def receive(source: CopySource, folder: str, name: str) -> dict[str, Any]:
-    """Write a copy to a directory, and return the node's report on it. Raises RefusedError if it is incomplete."""
-    run, errors = secrets.token_hex(8), ""
+def receive(
+    source: CopySource, folder: str, report: Callable[[int], None], archiver: str = "mbstream"
+) -> dict[str, Any]:
+    """Write a copy to a directory, and return the node's report on it. Raises RefusedError if it is incomplete.
+
+    `report` is called regularly with the number of bytes received. `archiver` is the program that unpacks them.
+    """
+    run_id, errors = secrets.token_hex(8), ""
     try:
-        chunks = source.copy(run=run)
-        unpack = subprocess.Popen(["mbstream", "-x", "-C", folder], stdin=subprocess.PIPE, stderr=subprocess.PIPE)
+        chunks = source.copy(run=run_id)
+        unpack = subprocess.Popen([archiver, "-x", "-C", folder], stdin=subprocess.PIPE, stderr=subprocess.PIPE)
         assert unpack.stdin
         try:
-            count = forward(chunks, unpack.stdin, name)
+            count = forward(chunks, unpack.stdin, report)
         finally:
             errors = end_process(unpack)
-        result: dict[str, Any] = source.ask("/made", run=run)
+        result: dict[str, Any] = source.ask("/made", run=run_id)
     except BrokenPipeError as error:
         raise RefusedError(f"the copy from {source.name} could not be written here: {errors}") from error
     except SourceError as error:
-        raise RefusedError(f"{error}{source.copy_error(run)}") from error
+        raise RefusedError(f"{error}{source.copy_error(run_id)}") from error
     if not result["whole"] or result["bytes"] != count or unpack.returncode != 0 or not result["position"]:
         why = result.get("why") or errors or "bytes are missing"
         raise RefusedError(f"the copy from {source.name} is incomplete: {why}")
     return result
 
 
-def forward(chunks: Iterable[memoryview], target: IO[bytes], name: str) -> int:
+def prepare(folder: str) -> None:
+    """Make the received files consistent. Raises RefusedError."""
+    run("mariabackup", "--prepare", "--use-memory=128M", f"--target-dir={folder}")
+    if why := roll_back(folder):
+        raise RefusedError(f"the copy cannot be prepared: {why}")
+
+
+def forward(chunks: Iterable[memoryview], target: IO[bytes], report: Callable[[int], None]) -> int:
     """Write the chunks, and record the progress. Return the number of bytes."""
     count, last = 0, 0.0
     for chunk in chunks:
         target.write(chunk)
         count += len(chunk)
         if time.monotonic() - last > REPORT_SECONDS:
-            report(name, count, "copying")
+            report(count)
             last = time.monotonic()
     return count
 

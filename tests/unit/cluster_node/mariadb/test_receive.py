@@ -7,7 +7,7 @@ from typing import Any
 import pytest
 
 from cluster_node.base.errors import RefusedError
-from cluster_node.standby import receive
+from cluster_node.mariadb import receive
 
 
 class Source:
@@ -41,4 +41,4 @@ def test_an_incomplete_copy_is_refused(
     start = subprocess.Popen
     monkeypatch.setattr(subprocess, "Popen", lambda _, **options: start(["sh", "-c", unpack], **options))
     with pytest.raises(RefusedError, match=why):
-        receive.receive(source, "/nowhere", "main")
+        receive.receive(source, "/nowhere", lambda _count: None)

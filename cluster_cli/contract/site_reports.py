@@ -1,0 +1,110 @@
+"""What the nodes of a database with two sites report (cluster_node/sites)."""
+
+import json
+from collections.abc import Iterable, Mapping
+from dataclasses import dataclass
+
+from cluster_cli.base.outcome import Outcome
+from cluster_cli.topology.site_pairs import Pair
+from cluster_node.sites.record import Record
+from cluster_node.sites.state import NodeState, furthest
+
+PROGRAM = "python3 -IB /usr/local/lib/cluster/sites"
+REPORTS = "/run/cluster-sites"
+COPY_NOTE = "/var/lib/cluster-sites/copy"
+RECENT_SECONDS = 15  # an older report is from a service that has stopped
+
+
+def question(pair: Pair) -> str:
+    """Return the shell command that prints the report of a node, and its note about an unfinished copy."""
+    report = f"find {REPORTS}/{pair.first}.json -newermt '-{RECENT_SECONDS} seconds' -exec cat {{}} +"
+    return f"{report} 2>/dev/null; echo; cat {COPY_NOTE} 2>/dev/null; true"
+
+
+@dataclass(frozen=True)
+class Reports:
+    """The reports of the nodes of both sites, and of the witness.
+
+    Attributes:
+        reached: The nodes that answered over SSH.
+        records: The record of each node whose service runs.
+        states: The state of each node with data whose service runs.
+        copies: The note of each node whose data is being replaced. It has the keys `seed` and `began`.
+    """
+
+    pair: Pair
+    reached: frozenset[str]
+    records: Mapping[str, Record]
+    states: Mapping[str, NodeState]
+    copies: Mapping[str, Mapping[str, str]]
+
+    @classmethod
+    def of(cls, pair: Pair, outcomes: Mapping[str, Outcome]) -> "Reports":
+        """Return the reports in the answers to `question`."""
+        lines = {node: each.stdout.partition("\n") for node, each in outcomes.items() if each.rc == 0}
+        reports = {node: json.loads(report) for node, (report, _, _) in lines.items() if report.strip()}
+        return cls(
+            pair,
+            frozenset(lines),
+            {node: Record(**report["record"]) for node, report in reports.items()},
+            {node: NodeState.from_json(report["state"]) for node, report in reports.items() if report["state"]},
+            {
+                node: json.loads(note)
+                for node, (_, _, note) in lines.items()
+                if note.strip() and node in pair.data_nodes
+            },
+        )
+
+    @property
+    def record(self) -> Record:
+        """Return the newest record."""
+        return max(self.records.values(), key=lambda each: each.order, default=Record(self.pair.first))
+
+    def at(self, site: str) -> list[NodeState]:
+        """Return the states of the nodes of a site."""
+        return [state for state in self.states.values() if state.site == site]
+
+    def notes_at(self, nodes: Iterable[str]) -> dict[str, Mapping[str, str]]:
+        """Return the notes about an unfinished copy that these nodes have."""
+        return {node: self.copies[node] for node in nodes if node in self.copies}
+
+    def silent_members(self) -> list[str]:
+        """Return the nodes whose server is in its group, but whose service does not report."""
+        members = (node for state in self.states.values() for node in state.members)
+        return sorted({node for node in members if node not in self.states})
+
+    def latest(self, site: str) -> NodeState | None:
+        """Return the member of a site that has the latest position; None if the site does not work."""
+        return furthest(self.at(site)) if any(state.may_write for state in self.at(site)) else None
+
+    def takes_writes(self, site: str) -> bool:
+        """Return whether a node of a site is writable."""
+        return any(state.member and state.writable for state in self.at(site))
+
+    def receiver(self, site: str) -> NodeState | None:
+        """Return the node through which a site follows the other one; None if it does not follow."""
+        return next((state for state in self.at(site) if state.follows), None)
+
+    def delay(self, site: str) -> float | None:
+        """Return the seconds that a site is behind the other one; None if that is unknown."""
+        return min(
+            (state.delay for state in self.at(site) if state.member and state.delay is not None), default=None
+        )
+
+    def backlog(self, site: str) -> int | None:
+        """Return how many transactions of the other site a site is known to lack."""
+        return min((state.backlog for state in self.at(site) if state.backlog is not None), default=None)
+
+    def needs_copy(self, site: str) -> bool:
+        """Return whether a site can follow only with a new copy of the data."""
+        return any(state.needs_copy and (state.member or state.node in self.copies) for state in self.at(site))
+
+    def problem(self, site: str) -> str:
+        """Return why a site does not take writes or does not follow, as far as its nodes know."""
+        if not self.at(site):
+            return "none of its nodes answers"
+        members = sorted(
+            (state for state in self.at(site) if state.member),
+            key=lambda state: (not state.needs_copy, not state.may_write),
+        )
+        return next((state.problem for state in members if state.problem), "") if members else "its group is down"

@@ -1,0 +1,79 @@
+"""What `cluster up` does for databases with two sites, besides the roles: it gives an empty site the data."""
+
+from collections.abc import Collection, Iterator
+from dataclasses import replace
+
+from cluster_cli.contract.site_reports import Reports
+from cluster_cli.databases.live import Live
+from cluster_cli.databases.operation import progress_reporter, role_applier
+from cluster_cli.operations.sites import copy, promote
+from cluster_cli.operations.sites.nodes import is_open, read_reports, wait_until
+from cluster_cli.render.workspace import Workspace
+from cluster_cli.runs.run import Run
+from cluster_cli.topology.site_pairs import pairs
+from cluster_node.sites.state import NodeState, is_same_line
+
+STAGE = "site-copy"
+SETTLE_SECONDS = 20.0
+TABLES = """SELECT COUNT(*) FROM information_schema.tables
+    WHERE table_schema NOT IN ('information_schema', 'mysql', 'performance_schema', 'sys')"""
+
+
+def finish_copies(run: Run, reachable: Collection[str]) -> None:
+    """Finish interrupted copies. Until then, the servers of such a site cannot be started."""
+    for live, reports in passive_sites(run, reachable):
+        if reports.notes_at(live.nodes) and reports.at(live.name):
+            with run.stage(STAGE, f"Finish the copy of the data to {live.name}"):
+                copy.replace_data(with_progress(run, live), reports)
+
+
+def fill_empty_sites(run: Run, reachable: Collection[str]) -> None:
+    """Copy the data to each passive site that has no tables. Wait briefly until the others follow."""
+    for live, first in passive_sites(run, reachable):
+        reports = wait_until(live, first, is_settled, SETTLE_SECONDS, lambda _: "")
+        own, source = reports.latest(live.name), reports.latest(reports.record.active)
+        if own and source and source.owns_history and not is_same_line(own, source) and is_empty(live, own):
+            with run.stage(STAGE, f"Copy the data to {live.name}"):
+                copy.copy_site(with_progress(run, live), reports)
+                copy.wait_until_following(with_progress(run, live), reports)
+
+
+def is_empty(live: Live, own: NodeState) -> bool:
+    """Return whether a site has no tables."""
+    return live.ask(own.node, TABLES) == [["0"]]
+
+
+def activate_for_restore(workspace: Workspace, restorable: Collection[str]) -> None:
+    """In a rebuilt cluster, make a site the active one if only its backups are available."""
+    for pair in pairs(workspace.topology).values():
+        if pair.second in restorable and pair.first not in restorable:
+            live = Live(pair.second, workspace.topology.databases[pair.second], workspace)
+            reports = read_reports(live)
+            if reports.record.active != live.name:
+                promote.take_writes(live, reports, promote.Protection.FENCE)
+
+
+def is_settled(reports: Reports) -> bool:
+    """Return whether the nodes have done what they can do by themselves after their start."""
+    active = reports.record.active
+    passive, source = reports.pair.other(active), reports.latest(active)
+    if not is_open(reports, active):
+        return reports.needs_copy(active) or "fenced" in reports.problem(active)
+    follows = reports.receiver(passive) and reports.delay(passive) is not None
+    return bool(source and source.owns_history and (follows or reports.needs_copy(passive)))
+
+
+def passive_sites(run: Run, reachable: Collection[str]) -> Iterator[tuple[Live, Reports]]:
+    """Yield the passive site of each pair with its reports, if all its nodes are part of the run."""
+    workspace = run.workspace
+    databases = workspace.topology.databases
+    for pair in pairs(workspace.topology).values():
+        reports = read_reports(Live(pair.first, databases[pair.first], workspace), reachable)
+        name = pair.other(reports.record.active)
+        if reports.records and set(databases[name].nodes) <= set(reachable):
+            yield Live(name, databases[name], workspace), reports
+
+
+def with_progress(run: Run, live: Live) -> Live:
+    """Return the access to a site that reports progress and applies roles as part of a run."""
+    return replace(live, tell=progress_reporter(run, STAGE), apply=role_applier(run))

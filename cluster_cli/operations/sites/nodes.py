@@ -1,0 +1,131 @@
+"""Read the reports of the nodes of both sites, and run steps on them."""
+
+import json
+import shlex
+import time
+from collections.abc import Callable, Collection, Iterator
+from dataclasses import asdict
+from typing import Any
+
+from cluster_cli.base.attempts import attempts
+from cluster_cli.base.errors import ClusterError
+from cluster_cli.contract.site_reports import PROGRAM, Reports, question
+from cluster_cli.databases.live import Live
+from cluster_cli.databases.modes import mode_of
+from cluster_cli.databases.plan import refused
+from cluster_cli.databases.questions import outcomes
+from cluster_cli.nodes.step_result import step_result
+from cluster_cli.topology.site_pairs import Pair, pair_of
+from cluster_node.sites.record import Record
+from cluster_node.sites.state import NodeState
+
+AGAIN = "fix the cause, then run the same command again"
+
+
+def pair(live: Live) -> Pair:
+    """Return the pair of which a database is a site."""
+    found = pair_of(live.workspace.topology, live.name)
+    assert found, "the command has selected a site"
+    return found
+
+
+def read_reports(live: Live, nodes: Collection[str] | None = None) -> Reports:
+    """Return the reports of these nodes; by default of both sites and the witness."""
+    both = pair(live)
+    return Reports.of(
+        both, outcomes(live, [each for each in both.nodes if not nodes or each in nodes], question(both))
+    )
+
+
+def wait_until(
+    live: Live,
+    before: Reports,
+    condition: Callable[[Reports], object],
+    seconds: float,
+    doing: Callable[[Reports], str],
+) -> Reports:
+    """Return the reports as soon as they meet a condition, or the last ones after `seconds`.
+
+    Args:
+        before: Earlier reports. Nodes that did not answer then are not asked, because that takes long.
+        doing: Returns a text about the progress.
+    """
+    reports = before
+    for _ in attempts(seconds, 0.3):
+        if condition(reports := read_reports(live, before.reached)):
+            break
+        live.tell(live.nodes[0], doing(reports))
+    return reports
+
+
+def step(live: Live, node: str, *words: str, stdin: str = "", seconds: float = 900) -> dict[str, Any]:
+    """Run a step of cluster_node/sites/main.py. Raises ClusterError with the node's reason."""
+    answer = live.run(node, f"{PROGRAM} {shlex.join(words)}", stdin=stdin, seconds=seconds)
+    return step_result(answer, f"step {words[0]} failed on {node}", f"database {live.name}", AGAIN)
+
+
+def send_record(live: Live, record: Record, nodes: Collection[str]) -> set[str]:
+    """Store a record on these nodes, and return those that now have its term. They pass it on to the others."""
+
+    def send(node: str) -> bool:
+        try:
+            stored = step(live, node, "record", pair(live).first, stdin=json.dumps(asdict(record)), seconds=15)
+        except ClusterError as error:
+            live.tell(node, f"did not store the record: {error.why}")
+            return False
+        return bool(stored["term"] == record.term)
+
+    return {node for node, stored in live.on_all(list(nodes), send).items() if stored}
+
+
+def move_record(reports: Reports, site: str) -> Record:
+    """Return the record that moves the writes to a site."""
+    return reports.record.moved_to(site, time.time())
+
+
+def is_open(reports: Reports, site: str) -> bool:
+    """Return whether a site is the active one, and takes writes on all members that can."""
+    record = reports.record
+    members = [state for state in reports.at(site) if state.may_write]
+    is_active = record.active == site and not record.moving
+    return is_active and bool(members) and all(each.writable and each.term == record.term for each in members)
+
+
+def recovery(live: Live) -> str:
+    """Return the command that starts a site without working members."""
+    return f"{mode_of(live).after_outage} {live.name}"
+
+
+def refuse_silent_members(reports: Reports, nodes: Collection[str]) -> None:
+    """Raise ClusterError if the service does not report on one of these nodes. A site would wait for it."""
+    if silent := [node for node in reports.silent_members() if node in nodes]:
+        what = f"the server of {silent[0]} runs, but cluster-sites.service there does not answer"
+        hint = f"start the service with `cluster up --only sites`, or stop the server of {silent[0]}"
+        raise refused(what, "no site would open without it:", hint, evidence(reports))
+
+
+def evidence(reports: Reports) -> tuple[str, ...]:
+    """Return one line about each node, for plans and errors."""
+    return tuple(f"{node}: {', '.join(node_facts(reports, node))}" for node in reports.pair.nodes)
+
+
+def node_facts(reports: Reports, node: str) -> Iterator[str]:
+    """Yield what is known about a node."""
+    if node not in reports.records:
+        yield "cluster-sites.service does not run" if node in reports.reached else "does not answer"
+    elif node not in reports.states:
+        yield f"witness, has {reports.records[node].active} as the active site"
+    else:
+        yield from state_facts(reports.states[node])
+
+
+def state_facts(state: NodeState) -> Iterator[str]:
+    """Yield the facts about a node with data."""
+    yield state.site
+    if not state.member:
+        yield "not in its group"
+        return
+    yield "takes writes" if state.writable else "read-only"
+    yield f"at {state.position or 'the beginning'}"
+    if state.receiver and state.follows:
+        yield f"replicates from {state.receiver.source}"

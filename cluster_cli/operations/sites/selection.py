@@ -1,0 +1,34 @@
+"""Find the sites of databases that a command names."""
+
+from cluster_cli.base.errors import ClusterError, Exit
+from cluster_cli.topology.model import Topology
+from cluster_cli.topology.problems import did_you_mean
+from cluster_cli.topology.site_pairs import pairs
+
+
+def named_sites(topology: Topology, name: str) -> list[str]:
+    """Return the database with this name, or all databases with two sites whose nodes have it as their `site`.
+
+    Raises ClusterError (exit 2) if there is none.
+    """
+    places = {site: place_of(topology, site) for pair in pairs(topology).values() for site in pair.sites}
+    if name in places:
+        return [name]
+    found = [site for site, place in places.items() if place == name]
+    if both := [pair for pair in pairs(topology).values() if set(pair.sites) <= set(found)]:
+        what = f"both {both[0].first} and {both[0].second} are at site {name}"
+        raise ClusterError(what, hint="name one of them", code=Exit.USAGE)
+    if found:
+        return found
+    if not places:
+        hint = "add one with `second_site`; see docs/how-to/second-site.md"
+        raise ClusterError("no database of this cluster has a second site", hint=hint, code=Exit.USAGE)
+    known = list(dict.fromkeys([*places, *filter(None, places.values())]))
+    hint = did_you_mean(name, known) or f"choose from: {', '.join(known)}"
+    raise ClusterError(f'"{name}" is not a site of a database', hint=hint, code=Exit.USAGE)
+
+
+def place_of(topology: Topology, database: str) -> str | None:
+    """Return the `site` that all nodes of a database have; None if they have none, or different ones."""
+    places = {topology.nodes[node].site for node in topology.databases[database].nodes}
+    return places.pop() if len(places) == 1 else None

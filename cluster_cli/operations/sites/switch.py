@@ -1,0 +1,114 @@
+"""Move the writes of a database to its other site, without losing any."""
+
+from cluster_cli.base.counts import count
+from cluster_cli.base.errors import ClusterError
+from cluster_cli.contract.site_reports import Reports
+from cluster_cli.databases.fence_file import is_fenced
+from cluster_cli.databases.live import Live
+from cluster_cli.databases.plan import Plan, refused
+from cluster_cli.operations.sites.hook import run_hook
+from cluster_cli.operations.sites.nodes import (
+    evidence,
+    is_open,
+    move_record,
+    read_reports,
+    recovery,
+    refuse_silent_members,
+    send_record,
+    wait_until,
+)
+
+NEAR_SECONDS = 2.5  # a site counts as caught up if it has applied a report of the other one that is not older
+CATCH_UP_SECONDS = 30.0
+MOVE_SECONDS = 20.0  # clients wait for at most this long before the writes return to the previous site
+OPEN_SECONDS = 60.0
+
+
+def make_plan(live: Live) -> Plan:
+    """Return the plan. Raises ClusterError unless both sites work, and this one follows the other."""
+    reports = read_reports(live)
+    lines, record, old = evidence(reports), reports.record, reports.pair.other(live.name)
+    if is_open(reports, live.name):
+        return Plan("", f"keep {live.name} as the active site", lines, details={"reports": reports})
+    if record.active == live.name and not record.moving:
+        why = f"it is the active site already, but {reports.problem(live.name) or 'it is still starting'}:"
+        raise refused(f"{live.name} takes no writes", why, "see: cluster status", lines)
+    if reports.latest(live.name) is None:
+        raise refused(f"{live.name} cannot take writes", "its group is down:", recovery(live), lines)
+    if reports.latest(old) is None:
+        hint = f"see: cluster status; if {old} is lost: cluster site promote {live.name}"
+        raise refused("a switch needs both sites", f"{old} cannot hand over its last writes:", hint, lines)
+    if not record.moving and reports.receiver(live.name) is None:
+        why = f"{reports.problem(live.name) or 'replication has not started'}:"
+        raise refused(f"{live.name} does not follow {old}", why, f"cluster site rejoin {live.name}", lines)
+    refuse_silent_members(reports, reports.pair.data_nodes)
+    for site in (live, Live(old, live.workspace.topology.databases[old], live.workspace)):
+        if is_fenced(site):
+            raise refused(
+                f"{site.name} is fenced", "a switch would allow writes again", f"cluster db unfence {site.name}"
+            )
+    return Plan("", f"move the writes from {old} to {live.name}", lines, details={"reports": reports})
+
+
+def carry_out(live: Live, plan: Plan) -> None:
+    """Stop the writes, and wait until this site has taken over. If it cannot, return them to the other site."""
+    reports: Reports = plan.details["reports"]
+    if reports.record.active != live.name:
+        if not reports.record.moving:
+            reports = caught_up(live, reports)
+        send_record(live, move_record(reports, live.name), reports.records)
+    reports = wait_until(
+        live, reports, lambda now: has_moved(now, live.name), MOVE_SECONDS, lambda now: missing(now, live.name)
+    )
+    if not has_moved(reports, live.name):
+        raise return_writes(live, reports)
+    wait_until_open(live, reports, OPEN_SECONDS)
+    run_hook(live)
+
+
+def has_moved(reports: Reports, site: str) -> bool:
+    """Return whether a site has all writes of the other one, and is the active one."""
+    return reports.record.active == site and not reports.record.moving
+
+
+def missing(reports: Reports, site: str) -> str:
+    """Return a text about what a site has yet to apply."""
+    return f"{count(reports.backlog(site) or 0, 'transaction')} to apply"
+
+
+def caught_up(live: Live, reports: Reports) -> Reports:
+    """Wait while the other site still takes writes, so that clients do not have to wait for this one."""
+
+    def is_near(now: Reports) -> bool:
+        delays = (state.delay for state in now.at(live.name) if state.backlog == 0)
+        return any(delay is not None and delay <= NEAR_SECONDS for delay in delays)
+
+    reports = wait_until(live, reports, is_near, CATCH_UP_SECONDS, lambda now: missing(now, live.name))
+    if not is_near(reports):
+        why = f"after {CATCH_UP_SECONDS:g} s it still has {missing(reports, live.name)}; nothing was changed"
+        raise refused(f"{live.name} is behind", why, "wait until there are fewer writes; see: cluster status")
+    return reports
+
+
+def return_writes(live: Live, reports: Reports) -> ClusterError:
+    """Move the writes back to the other site, and return the error for the failed switch."""
+    old, why = reports.pair.other(live.name), reports.problem(live.name) or f"it has {missing(reports, live.name)}"
+    send_record(live, move_record(reports, old), reports.records)
+    reports = wait_until(
+        live, reports, lambda now: is_open(now, old), MOVE_SECONDS, lambda _: f"returning to {old}"
+    )
+    if is_open(reports, old):
+        return refused(f"the switch failed, and {old} takes the writes again", why, "see: cluster status")
+    hint = f"choose the site with the latest data: cluster site promote {old} --dry-run"
+    return refused("the switch failed, and no site takes writes", f"{why}:", hint, evidence(reports))
+
+
+def wait_until_open(live: Live, reports: Reports, seconds: float) -> Reports:
+    """Wait until the active site takes writes. Raises ClusterError if that takes longer than `seconds`."""
+    reports = wait_until(live, reports, lambda now: is_open(now, live.name), seconds, lambda _: "opening")
+    if not is_open(reports, live.name):
+        why = f"{reports.problem(live.name) or 'it is still applying what it has received'}:"
+        what = f"{live.name} is the active site, but takes no writes yet"
+        raise refused(what, why, "see: cluster status", evidence(reports))
+    live.tell("", f"{live.name} takes the writes")
+    return reports

@@ -1,0 +1,97 @@
+"""Rules on second sites."""
+
+from collections.abc import Iterator
+
+from cluster_cli.topology.model import Topology
+from cluster_cli.topology.problems import FieldPath, Problem, did_you_mean
+from cluster_cli.topology.site_pairs import SHARED_FIELDS, balancers_of, linked_balancers, pairs
+
+
+def first_sites_exist(topology: Topology) -> Iterator[Problem]:
+    """Report second sites of unknown databases, of other second sites, and of databases that already have one."""
+    for name, database in topology.databases.items():
+        if database.second_site is None:
+            continue
+        first = database.second_site.of
+        path: FieldPath = ("databases", name, "second_site", "of")
+        if first not in topology.databases:
+            hint = did_you_mean(first, topology.databases) or "name another entry under `databases`"
+            yield Problem(path, f'there is no database "{first}"', hint)
+        elif topology.databases[first].second_site:
+            yield Problem(path, f"{first} is a second site itself", "name a database without `second_site`")
+        elif (second := pairs(topology)[first].second) != name:
+            yield Problem(path, f"{first} already has the second site {second}", "remove one of them")
+
+
+def both_sites_are_alike(topology: Topology) -> Iterator[Problem]:
+    """Report fields in which the sites must not differ, and a load balancer for only one of them."""
+    for pair in pairs(topology).values():
+        first, second = (topology.databases[site] for site in pair.sites)
+        for field in SHARED_FIELDS:
+            if getattr(first, field) != getattr(second, field):
+                what = f"a second site has the same `{field}` as its first site"
+                yield Problem(
+                    ("databases", pair.second, field), what, f"remove it here, and set it in {pair.first}"
+                )
+        if bool(first.through) != bool(second.through):
+            has, lacks = pair.sites if first.through else reversed(pair.sites)
+            what = f"{has} has a load balancer, but {lacks} has none"
+            yield Problem(("databases", lacks), what, "set `through` for both sites, or for neither")
+
+
+def the_database_can_follow(topology: Topology) -> Iterator[Problem]:
+    """Report scheduled events, which would write at both sites."""
+    for pair in pairs(topology).values():
+        scheduling = (
+            site
+            for site in pair.sites
+            if str(topology.databases[site].settings.get("event_scheduler")).upper() in ("ON", "1", "YES")
+        )
+        if site := next(scheduling, None):
+            what = "scheduled events would also write at the site that follows"
+            yield Problem(("databases", site, "settings", "event_scheduler"), what, "run them from a client")
+
+
+def the_witness_is_elsewhere(topology: Topology) -> Iterator[Problem]:
+    """Report a witness that would fail together with a site, and a lease without a witness."""
+    for pair in pairs(topology).values():
+        witness = pair.settings.witness
+        path: FieldPath = ("databases", pair.second, "second_site")
+        sites = {name: node.site for name, node in topology.nodes.items()}
+        if witness is None:
+            if "lease" in pair.settings.model_fields_set:
+                yield Problem((*path, "lease"), "a lease needs a witness", "add `witness`, or remove `lease`")
+        elif witness in pair.data_nodes:
+            yield Problem(
+                (*path, "witness"), f"{witness} holds data of {pair.first}", "use a node at a third site"
+            )
+        elif (site := sites.get(witness)) and site in {sites.get(node) for node in pair.data_nodes}:
+            what = f"{witness} is at site {site}, so it would fail together with nodes of the database"
+            yield Problem((*path, "witness"), what, "use a node at a third site")
+
+
+def linked_backends_are_equal(topology: Topology) -> Iterator[Problem]:
+    """Report backends that would share a stick table only because they have the same name."""
+    linked = (
+        linked_balancers(topology, name) for pair in pairs(topology) for name in balancers_of(topology, pair)
+    )
+    for balancers in dict.fromkeys(linked):
+        seen: dict[str, tuple[str, tuple[str, ...]]] = {}
+        for balancer in balancers:
+            for name, backend in topology.load_balancers[balancer].backends.items():
+                if backend.one_at_a_time:
+                    other, servers = seen.setdefault(name, (balancer, backend.server_names))
+                    if servers != backend.server_names:
+                        what = (
+                            f"{other} has a backend of this name with other servers, and both would share a table"
+                        )
+                        yield Problem(("load_balancers", balancer, "backends", name), what, "rename one of them")
+
+
+RULES = (
+    first_sites_exist,
+    both_sites_are_alike,
+    the_database_can_follow,
+    the_witness_is_elsewhere,
+    linked_backends_are_equal,
+)

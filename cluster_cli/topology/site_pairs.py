@@ -1,0 +1,125 @@
+"""Databases that have two sites. Each site is an entry under `databases`."""
+
+from collections.abc import Mapping
+from dataclasses import dataclass
+
+from cluster_cli.topology.cache import cached_per_topology
+from cluster_cli.topology.databases import Database, SecondSite
+from cluster_cli.topology.model import Topology
+from cluster_cli.topology.problems import FieldPath
+
+SITE_PORT = 9203  # port on which the nodes of both sites and the witness exchange their state (mutual TLS)
+SHARED_FIELDS = ("engine", "mode", "ports", "schemas", "accounts")  # these cannot differ between the sites
+INHERITED_FIELDS = (*SHARED_FIELDS, "settings", "my_cnf", "max_lag", "memory_percent")
+
+
+@dataclass(frozen=True)
+class Pair:
+    """The two sites of a database.
+
+    Attributes:
+        first: The name of the first site. The pair has this name too.
+        second: The name of the second site.
+        data_nodes: The nodes of both sites, those of the first site first.
+    """
+
+    first: str
+    second: str
+    settings: SecondSite
+    data_nodes: tuple[str, ...]
+
+    @property
+    def sites(self) -> tuple[str, str]:
+        """Return the names of both sites."""
+        return self.first, self.second
+
+    @property
+    def nodes(self) -> tuple[str, ...]:
+        """Return the nodes of both sites, and the witness."""
+        return (*self.data_nodes, self.settings.witness) if self.settings.witness else self.data_nodes
+
+    def other(self, site: str) -> str:
+        """Return the name of the other site."""
+        return self.second if site == self.first else self.first
+
+
+@cached_per_topology
+def pairs(topology: Topology) -> Mapping[str, Pair]:
+    """Return the pairs by name. Entries that cannot form a pair are left out; validation reports them."""
+    found: dict[str, Pair] = {}
+    for name, second in topology.databases.items():
+        settings = second.second_site
+        if settings and (first := topology.databases.get(settings.of)) and not first.second_site:
+            found.setdefault(settings.of, Pair(settings.of, name, settings, (*first.nodes, *second.nodes)))
+    return found
+
+
+def pair_of(topology: Topology, database: str) -> Pair | None:
+    """Return the pair of which a database is a site; None if the database has only one site."""
+    return next((pair for pair in pairs(topology).values() if database in pair.sites), None)
+
+
+def pairs_on(topology: Topology, node: str) -> tuple[Pair, ...]:
+    """Return the pairs in which a node holds data or is the witness."""
+    return tuple(pair for pair in pairs(topology).values() if node in pair.nodes)
+
+
+def first_site(topology: Topology, database: str) -> str:
+    """Return the name under which both sites of a database share their passwords, GTID domain and backends."""
+    pair = pair_of(topology, database)
+    return pair.first if pair else database
+
+
+def other_site_nodes(topology: Topology, database: str) -> tuple[str, ...]:
+    """Return the nodes of a database's other site; empty if it has only one site."""
+    pair = pair_of(topology, database)
+    return topology.databases[pair.other(database)].nodes if pair else ()
+
+
+def writer_candidates(topology: Topology, database: str) -> tuple[str, ...]:
+    """Return the nodes to which load balancers can send the writes of a database, in the order of the backend."""
+    pair = pair_of(topology, database)
+    return pair.data_nodes if pair else topology.databases[database].nodes
+
+
+def balancers_of(topology: Topology, database: str) -> tuple[str, ...]:
+    """Return the names of the load balancers through which clients reach a database, at either site."""
+    pair = pair_of(topology, database)
+    names = (topology.databases[site].through for site in (pair.sites if pair else (database,)))
+    return tuple(dict.fromkeys(name for name in names if name and name in topology.load_balancers))
+
+
+@cached_per_topology
+def linked_balancers(topology: Topology, balancer: str) -> tuple[str, ...]:
+    """Return a load balancer, and all that must agree with it on the node that takes the writes of a database."""
+    linked, groups = {balancer}, [set(balancers_of(topology, name)) for name in pairs(topology)]
+    while joining := [group for group in groups if group & linked and not group <= linked]:
+        linked = linked.union(*joining)
+    return tuple(name for name in topology.load_balancers if name in linked)
+
+
+def with_inherited_fields(topology: Topology) -> Topology:
+    """Return the topology in which second sites have the fields of their first sites, unless they set them."""
+    return copied_with_inherited_fields(topology) if pairs(topology) else topology
+
+
+@cached_per_topology
+def copied_with_inherited_fields(topology: Topology) -> Topology:
+    """Return a copy of the topology in which second sites have the fields of their first sites."""
+    known = topology.databases
+    seconds = {pair.second: inherit(known[pair.second], known[pair.first]) for pair in pairs(topology).values()}
+    return topology.model_copy(update={"databases": known | seconds})
+
+
+def inherit(second: Database, first: Database) -> Database:
+    """Return a second site with the fields of the first one. Its own server settings are added to the first's."""
+    missing = {name: getattr(first, name) for name in INHERITED_FIELDS if name not in second.model_fields_set}
+    return second.model_copy(update=missing | {"settings": first.settings | second.settings})
+
+
+def is_inherited(topology: Topology, path: FieldPath) -> bool:
+    """Return whether a path is in a field that a second site inherits. The first site reports its problems."""
+    database = topology.databases.get(str(path[1])) if len(path) > 2 and path[0] == "databases" else None
+    if database is None or database.second_site is None:
+        return False
+    return path[2] in INHERITED_FIELDS and path[2] not in database.model_fields_set

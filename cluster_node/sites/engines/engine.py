@@ -1,0 +1,153 @@
+"""What the controller needs from a server, and the parts that all servers have in common."""
+
+import json
+from abc import ABC, abstractmethod
+from collections.abc import Sequence
+from contextlib import suppress
+from dataclasses import dataclass
+from typing import ClassVar
+
+import pymysql
+
+from cluster_node.base.mysql import Server
+from cluster_node.base.replica_status import ReplicaStatus
+from cluster_node.mysql import positions
+from cluster_node.sites.settings import Pair
+from cluster_node.sites.state import History, NodeState, Receiver, next_history
+
+TABLE = """CREATE TABLE IF NOT EXISTS mysql.cluster_site (
+    one TINYINT PRIMARY KEY, id VARCHAR(32) NOT NULL, site VARCHAR(64) NOT NULL, group_uuid VARCHAR(36) NOT NULL,
+    ancestors TEXT NOT NULL, opened DATETIME(6) NOT NULL) ENGINE = InnoDB"""
+NO_TABLE = 1146
+INTERNAL_ACCOUNTS = (
+    "root", "mysql", "system user", "event_scheduler", "prometheus", "cluster-doorbell", "mysql.session",
+)  # fmt: skip
+CLOSE_SECONDS = 1  # time that running writes get to finish before their sessions are ended
+
+
+@dataclass(frozen=True)
+class Membership:
+    """The place of a server in its site. NodeState describes the fields."""
+
+    members: tuple[str, ...]
+    may_write: bool
+    group: str = ""
+
+
+class Engine(ABC):
+    """The server of this node. Methods raise pymysql.MySQLError."""
+
+    fence: ClassVar[str]  # the file that `cluster db fence` writes
+    kill: ClassVar[str]  # the statement that ends a session
+
+    def __init__(self, pair: Pair) -> None:
+        self.pair = pair
+
+    def observe(self, server: Server, term: int) -> NodeState:
+        """Return the state of the server."""
+        node, site = self.pair.node, self.pair.site
+        writable, receiver = not server.value("SELECT @@read_only"), self.receiver(server)
+        if (place := self.membership(server, busy=writable or bool(receiver))) is None:
+            return NodeState(node, site, term, writable=writable, receiver=receiver)
+        # The history is read last. With a newer position than history, the node would seem to have its own writes.
+        if not writable:
+            self.catch_up(server)
+        position = self.position(server)
+        if not writable:
+            self.catch_up(server)
+        facts = place.members, place.group, position, writable, read_history(server), receiver
+        return NodeState(node, site, term, True, *facts, may_write=place.may_write)
+
+    def receiver(self, server: Server) -> Receiver | None:
+        """Return the replication from the other site; None if this node has none."""
+        if (status := self.channel_status(server)) is None:
+            return None
+        received = positions.in_domain(status.received, self.pair.domain)
+        error = (status.sql_error or status.io_error)[:300]
+        return Receiver(self.pair.node_at(status.host), status.io == "Yes", status.sql == "Yes", received, error)
+
+    def close(self, server: Server) -> None:
+        """Make the server read-only, and end the sessions of applications, so that they connect to the other site.
+
+        If a write does not finish in time, ending its session lets the next attempt succeed.
+        """
+        try:
+            self.set_read_only(server)
+        finally:
+            for row in server.rows("SHOW PROCESSLIST"):
+                if row["User"] not in (*INTERNAL_ACCOUNTS, self.pair.common["user"]):
+                    with suppress(pymysql.MySQLError):  # the session may have ended
+                        server.execute(f"{self.kill} {row['Id']}")
+
+    def open_for_writes(self, server: Server) -> None:
+        """Let applications write."""
+        server.execute("SET GLOBAL read_only = OFF")
+
+    def write_history(self, server: Server, own: NodeState, after: str | None) -> None:
+        """Record in the database that this site writes it.
+
+        `after` is the last transaction of the database, or None if applications are writing.
+        """
+        if own.history is None:
+            server.execute(TABLE)
+        new = next_history(own, after or "")
+        values = new.id, new.site, new.group, json.dumps(new.ancestors)
+        server.execute("REPLACE INTO mysql.cluster_site VALUES (1, %s, %s, %s, %s, UTC_TIMESTAMP(6))", *values)
+
+    def catch_up(self, server: Server) -> None:  # noqa: B027
+        """Apply the writes that other members have committed, if that is needed to learn the site's position."""
+
+    def prepare(self, server: Server, own: NodeState) -> None:  # noqa: B027
+        """Correct the settings of a member. This is called in every check."""
+
+    def release(self, server: Server) -> None:  # noqa: B027
+        """Undo `prepare`, because the database no longer has two sites."""
+
+    @abstractmethod
+    def membership(self, server: Server, *, busy: bool) -> Membership | None:
+        """Return the place of the server; None if it is no working member of its site.
+
+        `busy` is true if the server takes writes, or replicates from the other site.
+        """
+
+    @abstractmethod
+    def position(self, server: Server) -> str:
+        """Return the last transaction of the database; for MySQL, all of them."""
+
+    @abstractmethod
+    def set_read_only(self, server: Server) -> None:
+        """Make the server read-only, or fail after CLOSE_SECONDS."""
+
+    @abstractmethod
+    def channel_status(self, server: Server) -> ReplicaStatus | None:
+        """Return the state of the replication from the other site."""
+
+    @abstractmethod
+    def start_receiving(self, server: Server, source: str, after: str) -> None:
+        """Replicate from a node of the other site, after a position."""
+
+    @abstractmethod
+    def stop_receiving(self, server: Server) -> None:
+        """Receive no more changes, but continue to apply those that have arrived."""
+
+    @abstractmethod
+    def remove_source(self, server: Server) -> None:
+        """End the replication. Changes that were received but not applied are deleted."""
+
+    def login(self, source: str) -> Sequence[object]:
+        """Return the host, port, account, password and CA file with which to connect to a source."""
+        pair = self.pair
+        return pair.addresses[source], pair.port, pair.common["user"], pair.password, pair.common["authority"]
+
+
+def read_history(server: Server) -> History | None:
+    """Return the history of the data; None if it has none yet."""
+    try:
+        rows = server.rows("SELECT id, site, group_uuid, ancestors FROM mysql.cluster_site")
+    except pymysql.ProgrammingError as error:
+        if error.args[0] != NO_TABLE:
+            raise
+        return None
+    return next(
+        (History(row["id"], row["site"], row["group_uuid"], json.loads(row["ancestors"])) for row in rows), None
+    )

@@ -1,0 +1,60 @@
+"""A node of a Galera group (MariaDB's documentation, "Using MariaDB GTIDs with Galera")."""
+
+from cluster_node.base.errors import RefusedError
+from cluster_node.base.mysql import Server
+from cluster_node.mariadb import gtid
+from cluster_node.sites.engines.engine import Membership
+from cluster_node.sites.engines.mariadb import MariaDB
+from cluster_node.sites.state import NodeState
+
+STATUS = """SHOW GLOBAL STATUS WHERE Variable_name IN ('wsrep_cluster_status', 'wsrep_local_state', 'wsrep_ready',
+    'wsrep_cluster_state_uuid', 'wsrep_incoming_addresses')"""
+WITH_DATA = ("2", "3", "4")  # wsrep_local_state: Donor, Joined, Synced
+
+
+class Galera(MariaDB):
+    """Every member may take writes, and any one of them can replicate from the other site."""
+
+    def membership(self, server: Server, *, busy: bool) -> Membership | None:  # noqa: ARG002
+        status = {row["Variable_name"]: row["Value"] for row in server.rows(STATUS)}
+        in_majority = (status.get("wsrep_cluster_status"), status.get("wsrep_ready")) == ("Primary", "ON")
+        if not in_majority or status["wsrep_local_state"] not in WITH_DATA:
+            return None
+        pair = self.pair
+        addresses = {each.rpartition(":")[0] for each in status["wsrep_incoming_addresses"].split(",")}
+        members = tuple(node for node in pair.nodes_at(pair.site) if pair.addresses[node] in addresses)
+        return Membership(members, may_write=True, group=status["wsrep_cluster_state_uuid"])
+
+    def catch_up(self, server: Server) -> None:
+        server.execute("SET STATEMENT wsrep_sync_wait = 1 FOR SELECT 1")
+
+    def prepare(self, server: Server, own: NodeState) -> None:
+        """Set the GTID domain. After all nodes have crashed, Galera uses domain 0, but reports this one."""
+        if not own.writable:
+            server.execute("SET GLOBAL wsrep_gtid_domain_id = %s", self.pair.domain)
+
+    def set_server_id(self, server: Server, number: int) -> None:
+        """See the base class. The group must not write meanwhile, and keeps its own id for GTIDs.
+
+        Galera allows the change only without its GTIDs. One statement does it all, so it cannot stop half-way.
+        """
+        server.execute(
+            "BEGIN NOT ATOMIC SET GLOBAL wsrep_gtid_mode = OFF; SET GLOBAL server_id = %s;"
+            " SET GLOBAL wsrep_gtid_mode = ON; END",
+            number,
+        )
+
+    def write_history(self, server: Server, own: NodeState, after: str | None) -> None:
+        """See the base class. Raises RefusedError if the write gets a wrong GTID.
+
+        Galera's counter does not include transactions from the other site. If it is not set, the site reuses their
+        numbers, and the other site skips its writes without an error.
+        """
+        domain = self.pair.domain
+        last = gtid.last_sequences(after or "").get(domain, 0)
+        if after is not None:
+            server.execute("SET SESSION wsrep_gtid_seq_no = %s", last + 1)
+        super().write_history(server, own, after)
+        written = server.value("SELECT @@gtid_binlog_pos")
+        if gtid.last_sequences(written).get(domain, 0) <= last:
+            raise RefusedError(f"the first write of this site is at {written}, and not after {after}")

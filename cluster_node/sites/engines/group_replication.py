@@ -1,0 +1,39 @@
+"""A member of a MySQL group."""
+
+from cluster_node.base.mysql import Server
+from cluster_node.mysql.group import ONLINE, PRIMARY, Member, in_working_group, own_state
+from cluster_node.sites.engines.engine import Membership
+from cluster_node.sites.engines.mysql import MySQL
+from cluster_node.sites.state import NodeState
+
+MEMBERS = """SELECT member_id = @@server_uuid AS own, member_state AS state, member_role AS role,
+    member_host AS host FROM performance_schema.replication_group_members"""
+HAS_APPLIED_ALL = """SELECT GTID_SUBSET(received_transaction_set, @@GLOBAL.gtid_executed)
+    FROM performance_schema.replication_connection_status WHERE channel_name = 'group_replication_applier'"""
+# This member action makes each new primary writable (MySQL's manual, "Configuring Member Actions").
+ACTION = "'mysql_disable_super_read_only_if_primary', 'AFTER_PRIMARY_ELECTION'"
+OPENS_PRIMARIES = f"SELECT enabled FROM mysql.replication_group_member_actions WHERE (name, event) = ({ACTION})"
+
+
+class GroupReplication(MySQL):
+    """Only the primary takes writes, or replicates from the other site."""
+
+    def membership(self, server: Server, *, busy: bool) -> Membership | None:
+        """See the base class. A new primary first applies what its predecessor has committed."""
+        rows = server.rows(MEMBERS)
+        group = [Member(bool(row["own"]), row["state"], row["role"]) for row in rows]
+        if own_state(group) != ONLINE or not in_working_group(group):
+            return None
+        pair, online = self.pair, {row["host"] for row in rows if row["state"] == ONLINE}
+        members = tuple(node for node in pair.nodes_at(pair.site) if pair.addresses[node] in online)
+        is_primary = Member(True, ONLINE, PRIMARY) in group
+        return Membership(members, is_primary and (busy or bool(server.value(HAS_APPLIED_ALL))))
+
+    def prepare(self, server: Server, own: NodeState) -> None:
+        """Keep the group from making a new primary writable. Only a primary on which root may write can do so."""
+        if own.may_write and server.value(OPENS_PRIMARIES) and not server.value("SELECT @@super_read_only"):
+            server.execute(f"SELECT group_replication_disable_member_action({ACTION})")
+
+    def release(self, server: Server) -> None:
+        if not server.value("SELECT @@read_only"):
+            server.execute(f"SELECT group_replication_enable_member_action({ACTION})")

@@ -1,0 +1,60 @@
+"""The statements for MariaDB, in any mode."""
+
+import secrets
+from ipaddress import IPv4Network
+
+from cluster_node.base.mysql import Server
+from cluster_node.base.replica_status import ReplicaStatus
+from cluster_node.base.site_primary import CHANNEL
+from cluster_node.mariadb import gtid
+from cluster_node.mariadb.replica import replica_status
+from cluster_node.sites.engines.engine import CLOSE_SECONDS, Engine
+
+UNUSED_IDS = IPv4Network("240.0.0.0/4")  # the server id of a node is its address, and no node has one of these
+
+
+class MariaDB(Engine):
+    """See the base class."""
+
+    fence = "/etc/mysql/mariadb.conf.d/99-fenced.cnf"
+    kill = "KILL HARD"
+
+    def position(self, server: Server) -> str:
+        """See the base class. After a full copy, the binary log may not know the position yet."""
+        row = server.rows("SELECT @@gtid_slave_pos, @@gtid_binlog_pos")[0]
+        return gtid.in_domain(gtid.merged(*row.values()), self.pair.domain)
+
+    def set_server_id(self, server: Server, number: int) -> None:
+        """Change the id of the server until its next start."""
+        server.execute("SET GLOBAL server_id = %s", number)
+
+    def set_read_only(self, server: Server) -> None:
+        server.execute(f"SET STATEMENT lock_wait_timeout = {CLOSE_SECONDS} FOR SET GLOBAL read_only = ON")
+
+    def channel_status(self, server: Server) -> ReplicaStatus | None:
+        return replica_status(server, CHANNEL)
+
+    def start_receiving(self, server: Server, source: str, after: str) -> None:
+        """See the base class. The local transactions of the source have other domains, and are left out.
+
+        The server gets a random id first. MariaDB silently skips changes that have its own id, and the other
+        site may write with the id of this node: a Galera group keeps the id that it finds in its first data.
+        """
+        if gtid.in_domain(server.value("SELECT @@gtid_slave_pos"), self.pair.domain) != after:
+            server.execute("SET GLOBAL gtid_slave_pos = %s", after)
+        server.execute(
+            f"CHANGE MASTER '{CHANNEL}' TO master_host = %s, master_port = %s, master_user = %s,"
+            " master_password = %s, master_ssl_ca = %s, master_ssl = 1, master_ssl_verify_server_cert = 1,"
+            " master_use_gtid = slave_pos, master_connect_retry = 1, master_heartbeat_period = 1,"
+            " do_domain_ids = (%s)",
+            *self.login(source), self.pair.domain,
+        )  # fmt: skip
+        self.set_server_id(server, int(UNUSED_IDS[secrets.randbelow(UNUSED_IDS.num_addresses)]))
+        server.execute(f"START SLAVE '{CHANNEL}'")
+
+    def stop_receiving(self, server: Server) -> None:
+        server.execute(f"STOP SLAVE '{CHANNEL}' IO_THREAD")
+
+    def remove_source(self, server: Server) -> None:
+        server.execute(f"STOP SLAVE '{CHANNEL}'")
+        server.execute(f"RESET SLAVE '{CHANNEL}' ALL")

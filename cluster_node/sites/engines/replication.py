@@ -1,0 +1,83 @@
+"""A primary or a replica in mode replication."""
+
+import os
+from abc import abstractmethod
+from ipaddress import IPv4Address
+from typing import ClassVar
+
+from cluster_node.base.mysql import Server
+from cluster_node.base.replica_status import ReplicaStatus
+from cluster_node.base.site_primary import has_resigned, in_office
+from cluster_node.mariadb import replica as mariadb_replica
+from cluster_node.mysql import replica as mysql_replica
+from cluster_node.sites.engines.engine import Engine, Membership
+from cluster_node.sites.engines.mariadb import MariaDB
+from cluster_node.sites.engines.mysql import MySQL
+from cluster_node.sites.state import NodeState
+
+
+class Replication(Engine):
+    """Only the primary takes writes, or replicates from the other site.
+
+    `cluster` appoints a primary by enabling semi-synchronous replication on it. A restart undoes that.
+    """
+
+    primary_prefix: ClassVar[str]  # the beginning of the names of a semi-synchronous primary's variables
+    replica_prefix: ClassVar[str]
+
+    @abstractmethod
+    def local_source(self, server: Server) -> ReplicaStatus | None:
+        """Return the replication from the primary of this site."""
+
+    def membership(self, server: Server, *, busy: bool) -> Membership | None:
+        """See the base class. The members are the primary and this node. A delayed replica is no member."""
+        node = self.pair.node
+        if source := self.local_source(server):
+            works = source.io == source.sql == "Yes" and not source.delay
+            return Membership((self.pair.node_at(source.host), node), may_write=False) if works else None
+        if not server.value(f"SELECT @@{self.primary_prefix}_enabled"):
+            return None
+        # A primary without replicas may have been replaced by one of them.
+        clients = server.rows("SHOW GLOBAL STATUS LIKE %s", f"{self.primary_prefix}_clients")[0]["Value"]
+        is_handing_over = has_resigned() and not os.path.exists(self.fence)
+        return Membership((node,), not is_handing_over and (busy or clients != "0"))
+
+    def write_history(self, server: Server, own: NodeState, after: str | None) -> None:
+        with in_office() as allowed:
+            if allowed:
+                super().write_history(server, own, after)
+
+    def open_for_writes(self, server: Server) -> None:
+        with in_office() as allowed:
+            if allowed:
+                super().open_for_writes(server)
+
+    def start_receiving(self, server: Server, source: str, after: str) -> None:
+        """See the base class. This site must not acknowledge writes: a failover at the other one ignores it."""
+        with in_office() as allowed:
+            if allowed:
+                server.execute(f"SET GLOBAL {self.replica_prefix}_enabled = OFF")
+                super().start_receiving(server, source, after)  # type: ignore[safe-super]
+
+
+class MariaDBReplication(Replication, MariaDB):
+    """See the base classes."""
+
+    primary_prefix, replica_prefix = "rpl_semi_sync_master", "rpl_semi_sync_slave"
+
+    def local_source(self, server: Server) -> ReplicaStatus | None:
+        return mariadb_replica.replica_status(server)
+
+    def prepare(self, server: Server, own: NodeState) -> None:
+        """Give a former receiver its own server id again (see `MariaDB.start_receiving`)."""
+        if not own.receiver and not own.writable:
+            self.set_server_id(server, int(IPv4Address(self.pair.addresses[own.node])))
+
+
+class MySQLReplication(Replication, MySQL):
+    """See the base classes."""
+
+    primary_prefix, replica_prefix = "rpl_semi_sync_source", "rpl_semi_sync_replica"
+
+    def local_source(self, server: Server) -> ReplicaStatus | None:
+        return mysql_replica.replica_status(server)

@@ -1,0 +1,130 @@
+"""Save the writes of this site that never reached the other one, from the binary logs of this node."""
+
+import json
+import os
+import re
+import subprocess
+import tempfile
+from collections import Counter
+from collections.abc import Iterable, Iterator
+from typing import Any
+
+from cluster_node.base.errors import RefusedError
+from cluster_node.base.files import write_atomically
+from cluster_node.base.mysql import Server
+from cluster_node.mariadb import gtid
+from cluster_node.mysql import positions
+from cluster_node.sites.engines.choice import engine_of
+from cluster_node.sites.settings import read_pair
+from cluster_node.sites.store import HOME
+
+FOLDER = f"{HOME}/extra-writes"
+DATA = "/var/lib/mysql"
+# Patterns for the output of mariadb-binlog and mysqlbinlog with --verbose. Only MariaDB prints the GTID here.
+TRANSACTION = re.compile(rb"#\d{6} +[\d:]+ server id .*\tGTID(?: (\d+-\d+-\d+)|\t)")
+SCHEMA_CHANGE = re.compile(rb" ddl|\trbr_only=no")
+ROW = re.compile(rb"### (INSERT|UPDATE|DELETE)(?: INTO| FROM)? (`.*`)$")
+TABLE_MAP, HISTORY_TABLE = b"\tTable_map: ", b"\tTable_map: `mysql`.`cluster_site` "
+# Without these statements, the writes get new GTIDs when they are applied to the active site.
+OLD_GTID = re.compile(
+    rb"(/\*M?!\d+ )?SET @@session\.(gtid_domain_id|gtid_seq_no|gtid_next|server_id) ?=", re.IGNORECASE
+)
+
+
+class Summary:
+    """Counts the transactions, schema changes and changed rows in the lines that pass through it."""
+
+    def __init__(self, domain: int) -> None:
+        self.domain = domain
+        self.transactions = self.schema_changes = 0
+        self.rows: dict[str, Counter[str]] = {}
+
+    def count(self, lines: Iterable[bytes]) -> Iterator[bytes]:
+        """Yield the lines without the old GTIDs."""
+        for line in lines:
+            if found := TRANSACTION.match(line):
+                self.transactions += not found[1] or gtid.parse_one(found[1].decode()).domain == self.domain
+                self.schema_changes += bool(SCHEMA_CHANGE.search(line, found.end()))
+            elif found := ROW.match(line):
+                table = found[2].decode(errors="replace").replace("`", "")
+                self.rows.setdefault(table, Counter())[found[1].decode().lower()] += 1
+            if not OLD_GTID.match(line):
+                yield line
+
+
+def without_histories(lines: Iterable[bytes]) -> Iterator[bytes]:
+    """Yield the lines without the transactions that begin a history. They must not be applied to the other site.
+
+    The beginning of each transaction is held back until its first table is known.
+    """
+    held: list[bytes] = []
+    skipping = False
+    for line in lines:
+        if skipping:
+            skipping = not line.startswith(b"COMMIT")
+        elif TRANSACTION.match(line):
+            yield from (*held, line)
+            held = [b""]
+        elif held and TABLE_MAP in line:
+            skipping = HISTORY_TABLE in line
+            yield from () if skipping else (*held, line)
+            held = []
+        elif held:
+            held.append(line)
+        else:
+            yield line
+    yield from held
+
+
+def save(pair_name: str, fork: str, name: str) -> dict[str, Any]:
+    """Write all transactions after a position to the file NAME.sql. Return a summary, which NAME.json also has.
+
+    Raises RefusedError if the binary logs do not have all of them.
+    """
+    pair = read_pair(pair_name)
+    with Server() as server:
+        own = engine_of(pair).position(server)
+        logs = logs_after(server, fork)
+    os.makedirs(FOLDER, mode=0o700, exist_ok=True)
+    path, summary = f"{FOLDER}/{name}.sql", Summary(pair.domain)
+    with tempfile.TemporaryFile() as errors, open(f"{path}.new", "wb") as file:
+        with subprocess.Popen([*reader(fork), *logs], stdout=subprocess.PIPE, stderr=errors) as process:
+            file.writelines(summary.count(without_histories(process.stdout or ())))
+        file.flush()
+        os.fsync(file.fileno())
+        errors.seek(0)
+        message = errors.read().decode(errors="replace").strip()[-300:]
+    # The exit code says nothing: it can be 1 although the output is complete.
+    if summary.transactions < (expected := positions.distance(own, fork)):
+        raise RefusedError(f"its binary logs have {summary.transactions} of {expected} transactions. {message}")
+    os.replace(f"{path}.new", path)
+    counts = {"transactions": summary.transactions, "schema_changes": summary.schema_changes, "rows": summary.rows}
+    result = {"file": path, "after": fork, "until": own, **counts}
+    write_atomically(f"{FOLDER}/{name}.json", json.dumps(result) + "\n", 0o600)
+    return result
+
+
+def reader(fork: str) -> list[str]:
+    """Return the command that prints the transactions after a position."""
+    if positions.is_set(fork):
+        return ["mysqlbinlog", "--no-defaults", "--verbose", f"--exclude-gtids={fork}"]
+    return ["mariadb-binlog", "--no-defaults", "--verbose", "--skip-gtid-strict-mode", f"--start-position={fork}"]
+
+
+def logs_after(server: Server, fork: str) -> list[str]:
+    """Return the paths of the binary logs with transactions after a position, the oldest first."""
+    paths: list[str] = []
+    for row in reversed(server.rows("SHOW BINARY LOGS")):
+        paths.insert(0, os.path.join(DATA, row["Log_name"]))
+        if begins_before(server, row["Log_name"], fork):
+            break
+    return paths
+
+
+def begins_before(server: Server, log: str, fork: str) -> bool:
+    """Return whether the earlier binary logs have no transaction after a position."""
+    if positions.is_set(fork):
+        events = server.rows("SHOW BINLOG EVENTS IN %s LIMIT 5", log)
+        return all(positions.reaches(fork, row["Info"]) for row in events if row["Event_type"] == "Previous_gtids")
+    begins = server.value("SELECT BINLOG_GTID_POS(%s, 4)", log)
+    return bool(begins) and gtid.has_all_after(begins, "", fork)

@@ -1,0 +1,73 @@
+"""Control the sites of databases on this node. Usage: sites STEP [ARGUMENT ...]
+
+  run                      run the service
+  healthy                  fail if the service does not report the state
+  record PAIR < RECORD     store a record, unless a newer one is stored
+  confirm PAIR TERM        let this site take writes without asking the other site
+  wake                     check the server at once, and fail if it then takes no writes
+  save PAIR FORK NAME      save the transactions after the position FORK to a file
+  fetch PAIR NODE          receive a copy of the data from a node of the other site
+  stop PAIR SEED TIME      stop the server, and prevent its start
+  put PAIR seed|other      move the data aside; on the seed, use the copy
+  begin PAIR               start the server on the copy
+  release PAIR             allow the server to start again
+
+The result is JSON. On failure, the program prints the reason and exits with code 1.
+"""
+
+import json
+import os
+import sys
+import time
+from collections.abc import Callable, Mapping
+from dataclasses import asdict
+from typing import Any
+
+import pymysql
+
+from cluster_node.base.errors import RefusedError
+from cluster_node.base.mysql import Server
+from cluster_node.base.site_primary import wait_for_service
+from cluster_node.base.steps import execute
+from cluster_node.sites import copy, extra_writes, service, store
+from cluster_node.sites.peers import FRESH_SECONDS
+from cluster_node.sites.record import Record
+from cluster_node.sites.settings import read_pair, read_pairs
+
+
+def check_health() -> None:
+    """Raise RefusedError if the report of a pair is missing or old."""
+    for path in map(store.report_file, read_pairs()):
+        if not os.path.exists(path) or time.time() - os.stat(path).st_mtime > FRESH_SECONDS:
+            raise RefusedError(f"the service does not write {path}")
+
+
+def record(name: str) -> dict[str, Any]:
+    """Store the record on standard input, and return the newest record."""
+    return asdict(store.keep_newer(read_pair(name).name, Record(**json.load(sys.stdin))))
+
+
+def wake() -> None:
+    """Let the service check the server at once. Raises RefusedError if the server then takes no writes."""
+    if not wait_for_service(Server()):
+        raise RefusedError("the server takes no writes")
+
+
+STEPS: Mapping[str, Callable[..., Any]] = {
+    "run": service.run,
+    "healthy": check_health,
+    "record": record,
+    "confirm": lambda name, term: store.confirm(read_pair(name).name, int(term)),
+    "wake": wake,
+    "save": extra_writes.save,
+    "fetch": copy.fetch,
+    "stop": copy.stop,
+    "put": copy.put,
+    "begin": copy.begin,
+    "release": copy.release,
+}
+
+
+def main() -> None:
+    """Execute the step in the arguments."""
+    execute(__doc__, STEPS, pymysql.MySQLError)

@@ -1,0 +1,7 @@
+---
+- name: Connect the sites of databases
+  hosts: sites
+  gather_facts: false
+  become: true
+  roles:
+    - role: sites

@@ -1,0 +1,11 @@
+---
+sites_node: "{{ inventory_hostname }}"
+sites_address: 127.0.0.1
+sites_port: 9203
+# Port at which database nodes provide copies (role backup_source).
+sites_source_port: 9201
+# Directory with the certificate and key that identify this node, and the CA certificate.
+sites_certificate: /etc/cluster/certificates/sites
+sites_authority: /etc/cluster/certificates/ca.pem
+# The databases in which this node holds data or is the witness. meta/argument_specs.yml describes their fields.
+sites_pairs: []

@@ -1,0 +1,71 @@
+---
+argument_specs:
+  main:
+    short_description: Let one site of a database take the writes, and the other follow it
+    options:
+      sites_node:
+        type: str
+        description: Name of this node, as in its certificate.
+      sites_address:
+        type: str
+        description: Address to listen on.
+      sites_port:
+        type: int
+        description: Port on which all nodes exchange their state.
+      sites_source_port:
+        type: int
+        description: Port at which database nodes provide copies (role backup_source).
+      sites_certificate:
+        type: str
+        description: Directory with the certificate and key that identify this node.
+      sites_authority:
+        type: str
+        description: File with the CA certificate.
+      sites_pairs:
+        type: list
+        elements: dict
+        description: The databases in which this node holds data or is the witness.
+        options:
+          name:
+            type: str
+            required: true
+            description: Name of the first site, which takes the writes at the beginning.
+          second:
+            type: str
+            required: true
+            description: Name of the second site.
+          engine:
+            type: str
+            required: true
+            choices: [mariadb, mysql]
+            description: The database server.
+          mode:
+            type: str
+            required: true
+            choices: [galera, group_replication, replication]
+            description: How the nodes of one site replicate.
+          nodes:
+            type: list
+            elements: dict
+            required: true
+            description: The `name`, `address` and `site` of each node. The site of the witness is empty.
+          lease:
+            type: int
+            required: true
+            description: Seconds for which a site takes writes without contact to the others. 0 means without a limit.
+          max_lag:
+            type: int
+            required: true
+            description: Seconds that the site may be behind the active one while it serves reads.
+          domain:
+            type: int
+            required: true
+            description: GTID domain of the database.
+          port:
+            type: int
+            required: true
+            description: Port of the database servers.
+          secret:
+            type: str
+            required: true
+            description: Name of the secret with the replication password. Empty on the witness.

@@ -1,0 +1,20 @@
+---
+# This is no StateDirectory of the unit, because `cluster down` deletes those, and it can have saved writes.
+- name: Create the directory for the record
+  ansible.builtin.file:
+    path: "{{ __sites_home }}"
+    state: directory
+    mode: '0700'
+
+- name: Write the settings and the unit, and install the program
+  cluster.core.managed_files:
+    files: "{{ __sites_files + lookup('cluster.core.program', 'sites.main', path=__sites_program) }}"
+  vars:
+    __sites_files:
+      - path: "{{ __sites_settings }}"
+        content: "{{ lookup('cluster.core.template', 'sites.json.j2') }}"
+        mode: '0600'
+        secret: true
+        validate: python3 -m json.tool %s /dev/null
+      - path: "{{ __sites_unit }}"
+        content: "{{ lookup('cluster.core.template', 'sites.service.j2') }}"

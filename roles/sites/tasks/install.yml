@@ -1,0 +1,4 @@
+---
+- name: Install the database client
+  cluster.core.packages:
+    name: "{{ __sites_packages }}"

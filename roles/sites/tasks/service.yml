@@ -1,0 +1,17 @@
+---
+- name: Run the service that controls the sites
+  cluster.core.service_config:
+    service: cluster-sites
+    restart_config: ["{{ __sites_settings }}", "{{ __sites_program }}", "{{ __sites_unit }}", "{{ sites_certificate }}"]
+    reload: false
+    healthy: python3 -IB {{ __sites_program }} healthy
+    timeout: 60
+
+# This comes last, because only the service makes a restarted server writable again. In the other modes, servers always
+# start read-only.
+- name: Let the server start read-only
+  cluster.core.managed_files:
+    files:
+      - path: /etc/mysql/mariadb.conf.d/93-site.cnf
+        content: "{{ lookup('cluster.core.template', 'site.cnf.j2') }}"
+  when: sites_pairs | selectattr('secret') | selectattr('mode', 'eq', 'galera') | list | length > 0

@@ -1,0 +1,177 @@
+"""A lab with a database at two sites, and clients that write to it."""
+
+import os
+import random
+import re
+import signal
+import subprocess
+import time
+from collections.abc import Iterator
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import closing, contextmanager
+from pathlib import Path
+
+from cluster_node.drill.ledger import Ledger, Row, Verdict, connect, prepare, trusting, verdict
+
+from ..conftest import Stack
+from .command import Done, cluster, start, wait_for
+from .data_tier import DRILL, SEED, TABLES, WRITERS
+
+ROWS = 100 if DRILL else 20  # rows that show that clients are writing
+NAMES = {"east": "main", "west": "main-west"}  # the database at each site
+OTHER = {"east": "west", "west": "east"}
+# Seconds between the rows of a writer. One thread at the other site applies the rows of all writers, and in
+# `make test` it shares the processors with another lab.
+PAUSE = 0.2 if DRILL else 1.5
+
+
+class TwoSites:
+    """The lab. Its sites are named `east` and `west`."""
+
+    def __init__(self, stack: Stack, folder: Path) -> None:
+        self.stack, self.folder = stack, folder
+        topology = stack.workspace.topology
+        self.data_nodes = {site: topology.databases[name].nodes for site, name in NAMES.items()}
+        self.nodes = {site: [name for name, node in topology.nodes.items() if node.site == site] for site in NAMES}
+        self.addresses = {site: str(topology.load_balancers[site].virtual_ips[0].address) for site in NAMES}
+        self.mode, self.engine = topology.databases["main"].mode, topology.databases["main"].engine
+        self.port = topology.databases["main"].ports.write
+        self.password = self.run("secrets", "show", "database_main.shop").out.strip()
+        self.authority = folder / "root.pem"
+        self.authority.write_text(self.run("certs", "authority").out)
+
+    def run(self, *words: str) -> Done:
+        """Run a command, which must succeed."""
+        done = cluster(*words, "-C", self.stack.folder, timeout=900)
+        assert done.code == 0, done
+        return done
+
+    def interrupted(self, chance: random.Random, seconds: float, *words: str) -> Done:
+        """Kill a command at a random moment within `seconds`, and then run it again."""
+        process, moment = start(*words, "-C", self.stack.folder), chance.uniform(0.5, seconds)
+        try:
+            process.communicate(timeout=moment)
+            print(f"`{' '.join(words)}` ended before {moment:.1f} s")
+        except subprocess.TimeoutExpired:
+            os.killpg(process.pid, signal.SIGKILL)
+            lines = process.communicate()[1].splitlines()
+            last = lines[-1].strip() if lines else "its start"
+            print(f"`{' '.join(words)}` killed after {moment:.1f} s, at: {last}")
+        return self.run(*words)
+
+    def state(self) -> dict:  # type: ignore[type-arg]
+        """Return the state of the pair from `cluster status`."""
+        return dict(self.stack.status()["sites"]["main"])
+
+    def sql(self, node: str, text: str) -> str:
+        """Return the output of statements on a node; empty if its server does not answer."""
+        words = [self.engine, "--no-defaults", "--loose-skip-ssl", "-BNe", text]
+        return self.stack.peek.run(node, words, 30).stdout.strip()
+
+    def is_writable(self, site: str) -> bool:
+        """Return whether a server of a site accepts writes of applications."""
+        return any(self.sql(node, "SELECT @@read_only") == "0" for node in self.data_nodes[site])
+
+    def rows(self, table: str, *sites: str) -> dict[str, list[Row]]:
+        """Return the rows on each node of these sites."""
+        wait = "SET wsrep_sync_wait = 1;" if self.mode == "galera" else ""
+        query = f"{wait} SELECT id, writer, sequence FROM shop.{table}"
+        nodes = [node for site in sites for node in self.data_nodes[site]]
+        return {
+            node: [Row(*map(int, line.split())) for line in self.sql(node, query).splitlines()] for node in nodes
+        }
+
+    def settle(self) -> None:
+        """Wait until all nodes of both sites have the same last transaction, and the cluster is healthy."""
+        nodes = [node for site in NAMES for node in self.data_nodes[site]]
+        query = "SELECT @@gtid_executed" if self.engine == "mysql" else "SELECT @@gtid_binlog_pos"
+
+        def agree() -> bool:
+            return len({self.sql(node, query) or node for node in nodes}) == 1
+
+        wait_for("the same position on all nodes", agree, 180, every=1)
+        self.stack.settle(120)
+
+    @contextmanager
+    def ledger(self, site: str, pause: float = PAUSE) -> Iterator[Ledger]:
+        """Let clients write to a new table through the load balancer of a site."""
+        table, address = f"ledger_{next(TABLES)}", self.addresses[site]
+        with closing(
+            connect(address, self.port, "shop", self.password, "shop", trusting(self.authority), 30)
+        ) as opened:
+            prepare(opened, table)
+        account = (address, self.port, "shop", self.password, "shop", self.authority)
+        with Ledger(*account, self.folder / table, WRITERS, SEED, table=table, pause=pause) as ledger:
+            ledger.wait_for(ROWS, 60)
+            yield ledger
+
+    def verdict(self, ledger: Ledger) -> Verdict:
+        """Compare the ledger with all nodes of both sites."""
+        self.settle()
+        return verdict(ledger.records(), self.rows(ledger.table, *NAMES), ledger.ended)
+
+    def stop_following(self) -> None:
+        """Stop the services at the western site, so that it neither replicates nor asks the other site."""
+        stop = "STOP REPLICA FOR CHANNEL 'site'" if self.engine == "mysql" else "STOP SLAVE 'site'"
+        for node in self.data_nodes["west"]:
+            self.stack.peek.run(node, ["systemctl", "stop", "cluster-sites"])
+            self.sql(node, stop)
+
+    def start_following(self) -> None:
+        """Undo `stop_following`, and wait until the site has caught up."""
+        for node in self.data_nodes["west"]:
+            self.stack.peek.run(node, ["systemctl", "start", "cluster-sites"])
+        wait_for("west to catch up", lambda: 0 < (self.state()["delay_seconds"] or 0) < 5, 180, every=1)
+
+    def processor_seconds(self, site: str) -> float:
+        """Return the processor time that the database servers of a site have used."""
+        words = ["sh", "-c", "cut -d ' ' -f 14,15 /proc/$(pgrep -ox 'mariadbd|mysqld')/stat"]
+        ticks = (
+            each for node in self.data_nodes[site] for each in self.stack.peek.run(node, words).stdout.split()
+        )
+        return sum(map(int, ticks)) / os.sysconf("SC_CLK_TCK")
+
+    def kill(self, site: str) -> None:
+        """Cut the power of all nodes of a site."""
+        with ThreadPoolExecutor() as pool:
+            list(pool.map(self.stack.lab.kill, self.nodes[site]))
+
+    def start(self, site: str) -> None:
+        """Start all nodes of a site."""
+        with ThreadPoolExecutor() as pool:
+            list(pool.map(self.stack.lab.start, self.nodes[site]))
+
+    def wait_for_reports(self, site: str) -> None:
+        """Wait until the nodes of a site that has started can be asked."""
+
+        def reported() -> bool:
+            answers = (
+                self.stack.peek.run(node, ["ls", "/run/cluster-sites/main.json"]) for node in self.data_nodes[site]
+            )
+            return all(answer.returncode == 0 for answer in answers)
+
+        wait_for(f"the nodes of {site} to report", reported, 120, every=1)
+
+    def saved_rows(self, site: str, table: str) -> tuple[str, list[int]]:
+        """Return the saved writes of a site as SQL, and the ids of the rows that they insert into a table."""
+        text = self.run("site", "writes", site, "--sql").out
+        return text, [
+            int(each) for each in re.findall(rf"### INSERT INTO `shop`.`{table}`\n### SET\n###   @1=(\d+)", text)
+        ]
+
+    def seconds_until_writes(self, site: str, began: float) -> float:
+        """Return the seconds from `began` until a client of a site has written a row."""
+        trust = trusting(self.authority)
+
+        def writes() -> bool:
+            try:
+                with closing(
+                    connect(self.addresses[site], self.port, "shop", self.password, "shop", trust)
+                ) as opened:
+                    prepare(opened, f"probe_{next(TABLES)}")
+            except Exception:
+                return False
+            return True
+
+        wait_for(f"a write at {site}", writes, 120)
+        return time.monotonic() - began

@@ -1,0 +1,228 @@
+"""A database at two sites: a planned switch, a disaster, the return of the lost site, and the switch back.
+
+`make test` runs one such cycle with two data nodes and an arbiter per site. It is the only proof that
+replication between sites loses no write. `make drill` uses inventories/two-sites in each mode. It runs five cycles
+with an interruption in each, faults of single nodes and of the link, and a restore.
+"""
+
+import random
+import shutil
+import subprocess
+import time
+from collections.abc import Iterator
+from datetime import UTC, datetime
+
+import pytest
+
+from cluster_node.drill.verdict import OK, UNKNOWN
+
+from .conftest import place, running
+from .support.command import CLUSTER, cluster, wait_for
+from .support.data_tier import DRILL, SEED, only_in_drills
+from .support.site_topologies import EXAMPLE, MODES, SMALL, example_with
+from .support.two_sites import NAMES, OTHER, ROWS, TwoSites
+
+# `make test` runs two labs at a time, so its limits only detect a hang. `make drill` has the real limits.
+GAP_SECONDS, PROMOTION_SECONDS = (5, 60) if DRILL else (30, 120)
+CYCLES = 5 if DRILL else 1
+
+
+@pytest.fixture(scope="module", params=MODES if DRILL else ["small"])
+def sites(request: pytest.FixtureRequest, tmp_path_factory: pytest.TempPathFactory) -> Iterator[TwoSites]:
+    folder = place(tmp_path_factory.mktemp(f"sites-{request.param}"))
+    folder.mkdir(exist_ok=True, parents=True)
+    shutil.copy(EXAMPLE / "announce.sh", folder)
+    with running(folder, example_with(request.param) if DRILL else SMALL) as stack:
+        yield TwoSites(stack, tmp_path_factory.mktemp("ledgers"))
+
+
+def switch(sites, to, run):
+    """Switch under load, with clients at the site that hands over."""
+    with sites.ledger(OTHER[to]) as ledger:
+        run("site", "switch", to)
+        ledger.wait_for(ROWS, 60)
+    found = sites.verdict(ledger)
+    print(f"switch to {to}: {found.acknowledged} acknowledged, longest gap {found.gap:.2f} s, {found.summary}")
+    assert found.good, found.summary
+    assert (sites.is_writable(to), sites.is_writable(OTHER[to])) == (True, False)
+    assert f"A {sites.addresses[to]}" in (sites.stack.folder / "dns-update-main.txt").read_text()
+    return found.gap
+
+
+def disaster(sites, lost, run):
+    """Cut a site off, kill it while clients write to it, and promote the other. Return the ledger and the time."""
+    with sites.ledger(lost) as ledger:
+        sites.run("site", "cut", lost)
+        ledger.wait_for(20, 30)
+        sites.kill(lost)
+    began = time.monotonic()
+    shown = run("site", "promote", OTHER[lost], "--yes").err
+    seconds = sites.seconds_until_writes(OTHER[lost], began)
+    print(f"promotion of {OTHER[lost]}: first write after {seconds:.1f} s")
+    print(*(line for line in shown.splitlines() if line.startswith("missing")))
+    return ledger, seconds
+
+
+def come_back(sites, lost, ledger, run):
+    """Start the lost site, and check that exactly the writes that the other one lacks are saved and restorable."""
+    active, records = OTHER[lost], ledger.records()
+    present = {row.number for rows in sites.rows(ledger.table, active).values() for row in rows}
+    missing = {each.number for each in records if each.kind == OK} - present
+    assert missing, "the cut must leave writes behind"
+    sites.start(lost)
+    sites.wait_for_reports(lost)
+    assert not sites.is_writable(lost)
+    sites.run("site", "reconnect")
+    run("site", "rejoin", lost, "--yes")
+    text, listed = sites.saved_rows(lost, ledger.table)
+    print(f"return of {lost}: {len(missing)} acknowledged rows were missing, {len(listed)} rows are listed")
+    assert len(listed) == len(set(listed))
+    assert missing <= set(listed) <= missing | {each.number for each in records if each.kind == UNKNOWN} - present
+    words = [CLUSTER, "db", "shell", NAMES[active], "-C", sites.stack.folder]
+    subprocess.run(words, input=text, text=True, check=True)
+    found = sites.verdict(ledger)
+    assert found.good, found.summary
+
+
+@pytest.mark.parametrize("cycle", range(CYCLES))
+def test_a_site_is_lost_and_comes_back_without_losing_a_write(sites, cycle):
+    chance = random.Random(f"{SEED} {cycle}")
+    victim = ("rejoin", "switch", "promote", "rejoin", "rejoin")[cycle] if DRILL else ""
+    longest = {"switch": 6, "promote": 20, "rejoin": 60}
+
+    def run(*words):
+        return sites.interrupted(chance, longest[victim], *words) if words[1] == victim else sites.run(*words)
+
+    gaps = [switch(sites, "west", run)] if DRILL else []
+    lost = "west" if DRILL else "east"
+    ledger, seconds = disaster(sites, lost, run)
+    come_back(sites, lost, ledger, run)
+    if not DRILL:
+        gaps.append(switch(sites, "east", run))
+    assert max(gaps) <= GAP_SECONDS
+    assert seconds <= PROMOTION_SECONDS
+
+
+@only_in_drills
+def test_a_switch_and_back_loses_nothing(sites):
+    assert max(switch(sites, to, sites.run) for to in ("west", "east")) <= GAP_SECONDS
+
+
+@only_in_drills
+def test_replication_continues_when_its_receiver_or_its_source_dies(sites):
+    with sites.ledger("east") as ledger:
+        for part in ("receiver", "source"):
+            node = sites.state()[part]
+            sites.stack.lab.kill(node)
+            if part == "receiver" and sites.mode == "replication":
+                sites.run("failover", "main-west", "--yes")
+            seconds = wait_for(f"another {part}", lambda: sites.state()[part] not in (None, node), 90, every=1)  # noqa: B023
+            print(f"{part} {node} killed: replication continued within {seconds:.1f} s")
+            ledger.wait_for(ROWS, 60)
+            sites.stack.lab.start(node)
+            if part == "receiver" and sites.mode == "replication":
+                sites.wait_for_reports("west")
+                sites.run("rejoin", node, "--yes")
+            sites.stack.settle(240)
+    found = sites.verdict(ledger)
+    assert found.good, found.summary
+
+
+@only_in_drills
+def test_each_site_can_move_its_primary(sites):
+    with sites.ledger("east") as ledger:
+        for name in NAMES.values() if sites.mode != "galera" else ["main"]:
+            sites.run("switchover", name)
+            ledger.wait_for(ROWS, 60)
+    found = sites.verdict(ledger)
+    print(f"switchover at each site: longest gap {found.gap:.2f} s, {found.summary}")
+    assert found.good, found.summary
+
+
+@only_in_drills
+def test_the_other_site_keeps_following_when_the_primary_dies(sites):
+    with sites.ledger("east") as ledger:
+        node = sites.stack.status()["databases"]["main"]["primary"]
+        sites.stack.lab.kill(node)
+        if sites.mode == "replication":
+            sites.run("failover", "main", "--yes")
+        ledger.wait_for(ROWS, 60)
+        sites.stack.lab.start(node)
+        if sites.mode == "replication":
+            sites.wait_for_reports("east")
+            sites.run("rejoin", node, "--yes")
+    found = sites.verdict(ledger)
+    print(f"primary {node} killed: longest gap {found.gap:.2f} s, {found.summary}")
+    assert found.good, found.summary
+
+
+@only_in_drills
+def test_a_site_that_is_cut_off_stops_by_itself_and_continues_afterwards(sites):
+    with sites.ledger("east") as ledger:
+        sites.run("site", "cut", "east")
+        seconds = wait_for("east to stop", lambda: not sites.is_writable("east"), 20)
+        print(f"east took no writes {seconds:.1f} s after the cut")
+        assert not sites.is_writable("west")
+        sites.run("site", "reconnect")
+        ledger.wait_for(ROWS, 60)
+    found = sites.verdict(ledger)
+    assert found.good, found.summary
+
+
+@only_in_drills
+@pytest.mark.parametrize("lost", ["west", "north"])
+def test_the_active_site_continues_without_the_other_site_or_the_witness(sites, lost):
+    with sites.ledger("east") as ledger:
+        sites.run("site", "cut", lost)
+        ledger.run(15)
+        sites.run("site", "reconnect")
+    found = sites.verdict(ledger)
+    assert found.good, found.summary
+    assert found.gap <= GAP_SECONDS
+
+
+@only_in_drills
+def test_a_second_up_changes_nothing_whichever_site_is_active(sites):
+    for to in ("west", "east"):
+        sites.run("site", "switch", to)
+        done = cluster("up", sites.stack.folder, "-o", "json", timeout=900)
+        assert (done.code, done.json["changed"]) == (0, 0), done
+        assert sites.state()["writable"] == [NAMES[to]]
+
+
+@only_in_drills
+def test_both_sites_have_backups_and_the_other_site_gets_restored_data(sites):
+    with sites.ledger("east") as kept:
+        for name in NAMES.values():
+            sites.run("backup", "run", name)
+    for name in NAMES.values():
+        sites.run("backup", "verify", name)
+    moment = datetime.now(UTC).isoformat(timespec="seconds")
+    time.sleep(2)
+    with sites.ledger("east") as later:
+        later.run(15)  # the backup node fetches binary logs every 10 s
+    sites.run("restore", "main", "--to", "cluster", "--at", moment, "--yes")
+    wait_for("west to notice the restore", lambda: sites.state()["needs_copy"], 30, every=1)
+    sites.run("site", "rejoin", "west", "--yes")
+    sites.run("restore", "main", "--delete-previous", "--yes")
+    found = sites.verdict(kept)
+    assert found.good, found.summary
+    assert not any(sites.rows(later.table, *NAMES).values())
+
+
+@only_in_drills
+def test_following_costs_the_active_site_little(sites):
+    """Both sites share this machine, so the cost is measured as processor time per write at the active site."""
+    costs: dict[bool, list[float]] = {True: [], False: []}
+    with sites.ledger("east", pause=0.1) as ledger:
+        for follows in (True, False, False, True) * 2:
+            if follows:
+                sites.start_following()
+            else:
+                sites.stop_following()
+            began, rows = sites.processor_seconds("east"), ledger.acknowledged()
+            ledger.run(10)
+            costs[follows].append((sites.processor_seconds("east") - began) / (ledger.acknowledged() - rows))
+    print(*(f"followed: {key}, ms per write: {[round(1000 * each, 2) for each in costs[key]]}" for key in costs))
+    print(f"cost of following: {sum(costs[True]) / sum(costs[False]) - 1:.1%} more processor time per write")
+    assert sites.verdict(ledger).good

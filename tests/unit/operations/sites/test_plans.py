@@ -1,0 +1,182 @@
+"""What `cluster site switch`, `promote` and `rejoin` plan or refuse, and what `cluster status` says."""
+
+from dataclasses import replace
+from pathlib import Path
+from types import SimpleNamespace
+
+import pytest
+
+from cluster_cli.base.errors import ClusterError
+from cluster_cli.contract.site_reports import Reports
+from cluster_cli.databases.live import Live
+from cluster_cli.operations.sites import promote, rejoin, switch
+from cluster_cli.operations.sites.promote import Protection
+from cluster_cli.operations.sites.selection import named_sites
+from cluster_cli.render.load import parse
+from cluster_cli.render.sites import site_risks
+from cluster_cli.services.sites import status
+from cluster_cli.services.sites.precheck import refuse_own_data
+from cluster_cli.topology.site_pairs import pairs
+from cluster_node.sites.record import Record
+from cluster_node.sites.state import History, NodeState, Receiver
+
+TOPOLOGY = parse((Path(__file__).parents[3] / "golden/inventories/two-sites.yml").read_text())
+PAIR = pairs(TOPOLOGY)["main"]
+FOLLOWED = Record("main", step=1, alone=False, lease="witness1 20")
+PROMOTED = Record("main-west", step=1)
+FIRST = History("a", "main", "main")
+
+
+def site(name, sequence, history=FIRST, **facts):
+    nodes = TOPOLOGY.databases[name].nodes
+    return {
+        node: NodeState(
+            node, name, 0, True, nodes, name, f"1-1-{sequence}", history=history, may_write=True, **facts
+        )
+        for node in nodes
+    }
+
+
+def following(states):
+    first = next(iter(states))
+    return states | {first: replace(states[first], receiver=Receiver("east1", True, True))}
+
+
+def reports(states, record=FOLLOWED, witness=True):
+    nodes = [*states, *(["witness1"] if witness else [])]
+    return Reports(PAIR, frozenset(nodes), dict.fromkeys(nodes, record), states, {})
+
+
+ACTIVE, PASSIVE = site("main", 90, writable=True), site("main-west", 80, delay=14.0, silence=11.0, backlog=7)
+HEALTHY = reports(ACTIVE | following(site("main-west", 90, delay=1.0, backlog=0)))
+TOOK_OVER = site("main-west", 99, History("b", "main-west", "main-west", {"a": "1-1-80"}), writable=True)
+RETURNED = reports(
+    TOOK_OVER | site("main", 90, problem="it has writes that main-west lacks", needs_copy=True), PROMOTED
+)
+
+
+@pytest.fixture
+def plan(monkeypatch):
+    def make(module, name, found, **options):
+        monkeypatch.setattr(module, "read_reports", lambda _: found)
+        monkeypatch.setattr(switch, "is_fenced", lambda _: False)
+        return module.make_plan(
+            Live(name, TOPOLOGY.databases[name], SimpleNamespace(topology=TOPOLOGY)), **options
+        )
+
+    return make
+
+
+def test_a_switch_needs_no_confirmation(plan):
+    found = plan(switch, "main-west", HEALTHY)
+    assert (found.will, found.stake) == ("move the writes from main to main-west", "")
+
+
+@pytest.mark.parametrize(
+    ("module", "name", "found", "hint"),
+    [
+        (switch, "main-west", reports(PASSIVE), "cluster site promote main-west"),
+        (switch, "main", RETURNED, "cluster site rejoin main"),
+        (switch, "main-west", reports(ACTIVE), "cluster recover main-west"),
+        (promote, "main-west", reports({"west1": PASSIVE["west1"]}), "stop the server of west2"),
+        (promote, "main-west", HEALTHY, "cluster site switch main-west"),
+        (promote, "main-west", reports(site("main-west", 3, None)), "cluster restore"),
+        (rejoin, "main-west", RETURNED, "cluster site rejoin main"),
+        (rejoin, "main", reports(TOOK_OVER, PROMOTED), "cluster up"),
+        (rejoin, "main-west", reports(site("main", 3, None) | PASSIVE), "cluster status"),
+    ],
+    ids=[
+        "lost",
+        "diverged",
+        "down",
+        "silent member",
+        "working",
+        "empty",
+        "active",
+        "silent",
+        "from an empty site",
+    ],
+)
+def test_a_refusal_names_the_right_command(plan, module, name, found, hint):
+    with pytest.raises(ClusterError) as raised:
+        plan(module, name, found, **({"clone": False} if module is rejoin else {}))
+    assert hint in raised.value.hint
+
+
+@pytest.mark.parametrize(
+    ("found", "protection"),
+    [
+        (reports(ACTIVE | PASSIVE), Protection.FENCE),
+        (reports(PASSIVE), Protection.LEASE),
+        (reports(PASSIVE | {"east1": ACTIVE["east1"]}), Protection.LEASE),
+        (reports(PASSIVE, witness=False), Protection.NONE),
+        (reports(PASSIVE, Record("main")), Protection.NONE),
+        (reports(PASSIVE, replace(FOLLOWED, lease="witness1 60")), Protection.NONE),
+        (reports({"west1": replace(PASSIVE["west1"], members=("west1",))}), Protection.NONE),
+    ],
+    ids=["all answer", "witness", "one answers", "no witness", "no lease yet", "longer lease", "no majority"],
+)
+def test_a_promotion_names_the_risk_of_two_writers_unless_it_is_protected(plan, found, protection):
+    made = plan(promote, "main-west", found)
+    assert made.details["protection"] is protection
+    assert "will be missing" in made.stake
+    assert ("both sites may take writes" in made.stake) == (protection is Protection.NONE)
+
+
+def test_a_promotion_shows_the_position_and_the_missing_seconds(plan):
+    lines = plan(promote, "main-west", reports(PASSIVE)).evidence
+    assert "main-west has received everything up to 1-1-80" in lines
+    assert "missing: about 3 s of writes before that contact, and all writes after it" in lines
+
+
+def test_a_rejoin_saves_extra_writes_before_it_copies(plan):
+    made = plan(rejoin, "main", RETURNED, clone=False)
+    assert (made.details["fork"], made.details["copy"]) == ("1-1-80", True)
+    assert "main has 10 transactions after 1-1-80 that main-west lacks" in made.evidence
+    assert made.stake
+
+
+def test_a_site_without_extra_writes_follows_without_a_copy(plan):
+    made = plan(rejoin, "main", reports(TOOK_OVER | site("main", 80), PROMOTED), clone=False)
+    assert (made.will, made.stake) == ("let main follow main-west", "")
+
+
+@pytest.mark.parametrize(
+    ("found", "commands"),
+    [
+        (HEALTHY, []),
+        (reports(PASSIVE), ["cluster site promote main-west --dry-run"]),
+        (reports(site("main", 90)), ["cluster site promote main --dry-run"]),
+        (RETURNED, ["cluster site rejoin main"]),
+        (
+            reports(site("main", 90) | PASSIVE, FOLLOWED.moved_to("main-west", 5)),
+            ["cluster site switch main-west"],
+        ),
+        (reports(ACTIVE | following(PASSIVE)), ["cluster status --watch"]),
+    ],
+    ids=["healthy", "active site lost", "not confirmed", "returned", "moving", "behind"],
+)
+def test_the_status_names_the_next_command(found, commands):
+    document = {
+        "sites": {"main": status.described(found)},
+        "databases": {name: {"fenced": False} for name in PAIR.sites},
+    }
+    assert [problem.command for problem in status.problems(TOPOLOGY, document)] == commands
+
+
+def test_a_command_takes_a_database_or_all_databases_of_a_site():
+    assert named_sites(TOPOLOGY, "main-west") == ["main-west"]
+    assert named_sites(TOPOLOGY, "west") == ["main-west", "stock"]
+    with pytest.raises(ClusterError, match="not a site of a database"):
+        named_sites(TOPOLOGY, "north")
+
+
+def test_validation_does_not_warn_about_what_a_second_site_takes_over():
+    assert not [risk for risk in site_risks(TOPOLOGY) if risk.service.startswith(("database", "load balancer"))]
+
+
+def test_a_database_with_data_of_its_own_cannot_become_a_second_site():
+    refuse_own_data(TOPOLOGY, {"east1": {"schemas": ["shop"], "paired": False}}, {})
+    refuse_own_data(TOPOLOGY, {"west1": {"schemas": ["shop"], "paired": True}}, {})
+    with pytest.raises(ClusterError, match="main-west has data of its own"):
+        refuse_own_data(TOPOLOGY, {"west1": {"schemas": ["shop"], "paired": False}}, {})
