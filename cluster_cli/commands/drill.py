@@ -73,8 +73,8 @@ def command(
     command is killed. The exit code is 1 if a drill did not meet the objectives, or if no drill
     could be carried out and measured.
 
-    On existing machines, you must type the cluster's name to confirm. During the maintenance
-    window that `slo.drills` in the topology defines, you must confirm only if you use --force.
+    On existing machines, you must type the cluster's name to confirm. In the maintenance window
+    (`slo.drills` in the topology), only --force needs this confirmation.
     A lab never asks for confirmation.
 
     \b

@@ -26,7 +26,7 @@ LEAST, MOST = "1d", "90d"
 def command(context: click.Context, cluster: Path, nodes: tuple[str, ...], within: str, output: str) -> None:
     """Predict when disks or memory will be full, or databases and load balancers will run out of connections.
 
-    For each resource, the table shows when it is expected to run out, the 90 % prediction
+    For each resource, the output shows when it is expected to run out, the 90 % prediction
     interval of that time, and what to change. A forecast needs seven days of history in
     Prometheus; if the values are too irregular, the command says so.
 

@@ -21,7 +21,7 @@ def cut(cluster: Path, site: str) -> None:
     """Drop all packets between the nodes at SITE and the nodes at all other sites. Only for labs.
 
     This machine and nodes without a site still reach every node. The cut lasts until
-    `cluster site reconnect`, also if nodes restart, and includes nodes that are stopped
+    `cluster site reconnect`, even if nodes restart, and includes nodes that are stopped
     now. Sites that were cut off before stay cut off. `cluster status` shows a cut as a
     problem. The command does not need `lab.distance` in the topology.
     """

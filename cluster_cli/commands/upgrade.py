@@ -42,7 +42,7 @@ def command(context: click.Context, /, **options: Any) -> None:
     taken over from them.
 
     The first failure ends the upgrade. The node gets its previous versions back if the
-    package mirrors still have them. Repeat the command to continue, also after an
+    package mirrors still have them. Repeat the command to continue, even after an
     interruption. Packages on hold (apt-mark hold) are not changed.
 
     With --release, the containers of a lab are created again, and get their data from the
