@@ -3,7 +3,7 @@
 import json
 from collections.abc import Mapping
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, cast
 
 import click
 
@@ -13,6 +13,7 @@ from cluster_cli.commands.options import cluster_option, output_option
 
 if TYPE_CHECKING:
     from cluster_cli.databases.mode import Operation
+    from cluster_cli.operations.sites.caches import AtSite
 
 site_argument = click.argument("site", shell_complete=database_names)
 
@@ -24,7 +25,7 @@ def switch(site: str, **rest: Any) -> None:
     """Make SITE the active site of its database, without losing any data. Both sites must work.
 
     SITE is a name under `databases`. It can also be the `site` of nodes: then the command moves each
-    database that has a site there.
+    database and cache that has a site there.
 
     The other site stops its writes, SITE applies the last ones and takes over, and the other site
     follows it. Clients must connect again. If the command is interrupted, the nodes finish the move by
@@ -34,9 +35,10 @@ def switch(site: str, **rest: Any) -> None:
     cluster site switch main-west          move the writes of database main to its second site
     cluster site switch east               move all databases back to the nodes with `site: east`
     """
+    from cluster_cli.operations.sites import caches
     from cluster_cli.operations.sites import switch as operation
 
-    run_on_sites("site-switch", operation, site, {}, **rest)
+    run_on_sites("site-switch", operation, caches.Switch(site), site, {}, **rest)
 
 
 @click.command(short_help="Let a site take the writes after the other one was lost.")
@@ -45,7 +47,7 @@ def switch(site: str, **rest: Any) -> None:
 def promote(site: str, **rest: Any) -> None:
     """Make SITE the active site of its database, although the other site cannot hand over.
 
-    SITE is a name under `databases`, or the `site` of nodes.
+    SITE is a name under `databases`, or the `site` of nodes, which includes caches.
 
     The command shows what SITE has received and how many seconds of writes are probably
     missing. You must type the database's name to confirm. If the other site answers, it is made
@@ -58,9 +60,10 @@ def promote(site: str, **rest: Any) -> None:
     cluster site promote west --dry-run    show the state, and what would be missing
     cluster site promote west
     """
+    from cluster_cli.operations.sites import caches
     from cluster_cli.operations.sites import promote as operation
 
-    run_on_sites("site-promote", operation, site, {}, **rest)
+    run_on_sites("site-promote", operation, caches.Promotion(site), site, {}, **rest)
 
 
 @click.command(short_help="Let a site follow the active one again.")
@@ -74,7 +77,7 @@ def promote(site: str, **rest: Any) -> None:
 def rejoin(site: str, clone: bool, **rest: Any) -> None:
     """Let SITE follow the active site of its database again, for example after a disaster.
 
-    SITE is a name under `databases`, or the `site` of nodes.
+    SITE is a name under `databases`, or the `site` of nodes. Caches follow by themselves.
 
     If SITE has writes that the active site lacks, the command saves them to a file, and lists the
     tables that they change. It then moves the data of SITE aside, and copies all data from the
@@ -86,7 +89,7 @@ def rejoin(site: str, clone: bool, **rest: Any) -> None:
     """
     from cluster_cli.operations.sites import rejoin as operation
 
-    run_on_sites("site-rejoin", operation, site, {"clone": clone}, **rest)
+    run_on_sites("site-rejoin", operation, None, site, {"clone": clone}, **rest)
 
 
 @click.command(short_help="Show the writes that a site had and the other one lacked.")
@@ -128,7 +131,8 @@ def writes(site: str, sql: bool, cluster: Path, output: str) -> None:
 
 def run_on_sites(
     verb: str,
-    operation: "Operation",
+    for_databases: "Operation",
+    for_caches: "AtSite | None",
     site: str,
     options: Mapping[str, Any],
     *,
@@ -136,12 +140,16 @@ def run_on_sites(
     output: str,
     **rest: bool,
 ) -> None:
-    """Run a command on each database that `site` names. With JSON output, print one document for each."""
+    """Run a command on each database and cache that `site` names. With JSON output, print a document for each."""
     from cluster_cli.databases.operation import Request, operate
-    from cluster_cli.operations.sites.selection import named_sites
+    from cluster_cli.operations.sites.selection import caches_at, named_sites
     from cluster_cli.render.workspace import Workspace
 
-    for name in named_sites(Workspace.open(cluster).topology, site):
+    topology = Workspace.open(cluster).topology
+    operations = dict.fromkeys(named_sites(topology, site, or_caches=bool(for_caches)), for_databases)
+    if for_caches:
+        operations |= dict.fromkeys(caches_at(topology, site), cast("Operation", for_caches))
+    for name, operation in operations.items():
         result = operate(cluster, Request(verb, name, options, **rest), operation)
         if output == "json":
             click.echo(result.as_json(verb))

@@ -29,9 +29,9 @@ class LiveCache:
     tell: Tell = ignore_progress
     apply: Apply = refuse_to_apply
 
-    def run(self, node: str, command: str) -> Outcome:
+    def run(self, node: str, command: str, seconds: float = SECONDS) -> Outcome:
         """Run a shell command as root on a node."""
-        answer = ssh.run(self.workspace.host(node), command, timeout=SECONDS, options=("ConnectTimeout=3",))
+        answer = ssh.run(self.workspace.host(node), command, timeout=seconds, options=("ConnectTimeout=3",))
         return Outcome(answer.rc, answer.out, answer.err)
 
     def state(self) -> Mapping[str, Any]:
@@ -44,17 +44,23 @@ class LiveCache:
             return described(self.workspace.topology, self.cache, answers)
 
 
+def evidence(state: Mapping[str, Any]) -> tuple[str, ...]:
+    """Return one line about the state of each node, for plans and errors."""
+    return tuple(f"{node}: {row['state'] or 'does not answer'}" for node, row in state["nodes"].items())
+
+
 def make_plan(live: LiveCache, to: str | None) -> Plan:
     """Return the plan with the node that will take writes. Raises ClusterError if no node can."""
     state = live.state()
-    lines = tuple(f"{node}: {row['state'] or 'does not answer'}" for node, row in state["nodes"].items())
+    lines = evidence(state)
     if to is not None and to not in live.cache.nodes:
         why = f"its nodes are {', '.join(live.cache.nodes)}"
         what = f"{to} is not a node of cache {live.name}"
         raise ClusterError(what, why=why, hint="choose one of them", code=Exit.USAGE)
     if to is not None and to == state["primary"]:
         raise refused(f"{to} already takes the writes", "there is nothing to do", "see: cluster status", lines)
-    replicas = [node for node, row in state["nodes"].items() if row["state"] == REPLICA and to in (None, node)]
+    near = next((nodes for nodes in state["sites"].values() if state["primary"] in nodes), live.cache.nodes)
+    replicas = [node for node in ([to] if to else near) if state["nodes"][node]["state"] == REPLICA]
     if not replicas or state["primary"] is None:
         what = f"{to} cannot take writes now" if to else "no other node can take writes now"
         raise refused(what, "there must be a primary with connected replicas:", "see: cluster status", lines)

@@ -133,6 +133,8 @@ def target(workspace: Workspace, request: Request, module: Operation | None = No
         found := cache.chosen(workspace, request.database, request.options["to"])
     ):
         return found, cast("Operation", cache)
+    if module and (name := request.database) and name not in workspace.topology.databases:
+        return cache.LiveCache(name, workspace.topology.caches[name], workspace), module
     name = database_name(workspace, request)
     return Live(name, workspace.topology.databases[name], workspace), module or operation_module(request.verb)
 

@@ -31,6 +31,13 @@ class CacheAccount(Model):
     )
 
 
+class CacheSite(Model):
+    """The second site of a cache. Its nodes follow the primary. Sentinel never moves writes between sites."""
+
+    site: Name = Field(description="The `site` of those nodes of the cache that form the second site.")
+    through: Name | None = Field(default=None, description="Name of the load balancer at that site.")
+
+
 class Cache(Model):
     """An in-memory store: a primary, its replicas, and Sentinels that replace a failed primary."""
 
@@ -44,6 +51,9 @@ class Cache(Model):
         default=None,
         description="Name of the load balancer (haproxy) that connects clients to the primary. Default: none; "
         "clients ask Sentinel for the address of the primary.",
+    )
+    second_site: CacheSite | None = Field(
+        default=None, description="Set this if the nodes are at two sites. `cluster site` then moves the writes."
     )
     port: Port | None = Field(
         default=None,
@@ -87,6 +97,11 @@ class Cache(Model):
     def service_port(self) -> int:
         """Return the port of the servers."""
         return self.port or PORTS[self.engine]
+
+    @property
+    def balancers(self) -> tuple[str, ...]:
+        """Return the names of the load balancers, at both sites."""
+        return tuple(dict.fromkeys(filter(None, (self.through, self.second_site and self.second_site.through))))
 
     @property
     def voters(self) -> tuple[str, ...]:

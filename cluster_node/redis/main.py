@@ -8,6 +8,8 @@
   apply_settings          apply changed settings to the running server
   hand_over               before the server stops, make a replica the primary
   switch_over [PRIMARY]   make the replica at that address the primary; without an address, any suitable replica
+  take_over               make this replica the primary, after the primary at the other site was lost
+  guard_site              keep the writes at one site; this runs until it is stopped
   state                   print the state of the server and of Sentinel
   check_server            fail if the server does not work
   check_sentinel          fail if Sentinel does not work
@@ -22,7 +24,7 @@ from collections.abc import Callable, Mapping
 from typing import Any
 
 from cluster_node.base.errors import RefusedError
-from cluster_node.redis import create, live_settings, servers, start, state, switchover
+from cluster_node.redis import create, live_settings, servers, site_guard, site_promotion, start, state, switchover
 from cluster_node.redis.settings import Settings, read_settings
 from cluster_node.redis.tilt import shorten_tilt
 
@@ -42,6 +44,8 @@ STEPS: Mapping[str, Callable[..., Any]] = {
     "apply_settings": live_settings.apply_settings,
     "hand_over": switchover.hand_over,
     "switch_over": switchover.switch_over,
+    "take_over": site_promotion.take_over,
+    "guard_site": site_guard.run,
     "state": state.node_state,
     "check_server": state.check_server,
     "check_sentinel": state.check_sentinel,

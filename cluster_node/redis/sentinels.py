@@ -47,6 +47,12 @@ def primary(settings: Settings) -> str:
     return max(views.values()).primary if views else ""
 
 
+def is_confirmed(settings: Settings) -> bool:
+    """Return whether a majority of the Sentinels answers, and names this node's server as the primary."""
+    views = on_all(settings.sentinels, lambda address: view(settings, address)).values()
+    return sum(each.primary == settings.address for each in views) >= settings.quorum
+
+
 def has_majority(settings: Settings, address: str) -> bool:
     """Return whether the Sentinel at this address reaches enough others for a failover."""
     with Connection(settings.login, address, SENTINEL_PORT) as sentinel:

@@ -16,6 +16,7 @@ class Server:
         synced: Whether the server has been connected to its primary at some time since it started.
         offset: The replication offset, which is the server's position in the stream of writes.
         replicas: The number of connected replicas.
+        silent_seconds: For how long a replica has been without its primary. None if it is connected, or never was.
     """
 
     follows: str
@@ -23,6 +24,7 @@ class Server:
     synced: bool
     offset: int
     replicas: int
+    silent_seconds: int | None = None
 
 
 def read(connection: Connection) -> Server:
@@ -30,12 +32,14 @@ def read(connection: Connection) -> Server:
     row = connection.info("replication")
     is_primary = row["role"] == "master"
     linked = row.get("master_link_status") == "up"
+    silent = int(row.get("master_link_down_since_seconds", -1))
     return Server(
         follows="" if is_primary else row["master_host"],
         linked=linked,
-        synced=linked or int(row.get("master_link_down_since_seconds", -1)) >= 0,
+        synced=linked or silent >= 0,
         offset=int(row["master_repl_offset" if is_primary else "slave_repl_offset"]),
         replicas=sum(1 for name, text in row.items() if name[:5] == "slave" and "state=online" in text),
+        silent_seconds=silent if silent >= 0 else None,
     )
 
 

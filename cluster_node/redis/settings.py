@@ -28,6 +28,7 @@ class Settings:
         authority: The file with the root certificate.
         user: The account with which these programs log in.
         passwords: The passwords of that account. The first is the current one.
+        site: If the cache has two sites, the addresses of the servers at this node's site.
     """
 
     cache: str
@@ -43,6 +44,11 @@ class Settings:
     authority: str
     user: str
     passwords: Sequence[str]
+    site: Sequence[str] = ()
+
+    def is_at_own_site(self, address: str) -> bool:
+        """Return whether a server is at this node's site. With only one site, every server is."""
+        return not self.site or address in self.site
 
     @property
     def login(self) -> Login:
@@ -58,4 +64,4 @@ class Settings:
 def read_settings(path: str = SETTINGS_FILE) -> Settings:
     """Return the settings of this node."""
     row = read_json(path)
-    return Settings(**{each.name: row[each.name] for each in fields(Settings)})
+    return Settings(**{each.name: row[each.name] for each in fields(Settings) if each.name in row})

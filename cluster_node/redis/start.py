@@ -8,9 +8,10 @@ from pathlib import Path
 from cluster_node.base.errors import RefusedError
 from cluster_node.redis.connection import UnreachableError
 from cluster_node.redis.conversion import take_over
-from cluster_node.redis.sentinels import on_all, primary, view
+from cluster_node.redis.sentinels import is_confirmed, on_all, primary, view
 from cluster_node.redis.servers import server
 from cluster_node.redis.settings import Settings
+from cluster_node.redis.site_guard import keep_data
 from cluster_node.redis.state_files import (
     LOG,
     SENTINEL,
@@ -24,6 +25,7 @@ from cluster_node.redis.state_files import (
 )
 
 FAILOVER_SECONDS, PERIOD = 60.0, 0.2
+STARTED = "started-with-two-sites"  # a file. At the first start, the Sentinels do not run yet.
 
 
 class Peer(Enum):
@@ -38,13 +40,25 @@ class Peer(Enum):
 def choose_role(settings: Settings) -> None:
     """Make the server a replica if another node is the primary."""
     path = Path(settings.state, SERVER)
-    chosen = wait_for_primary(settings, followed(read_lines(path)) or settings.address)
+    last = followed(read_lines(path)) or settings.address
+    chosen = wait_for_primary(settings, last)
+    if settings.site:
+        check_site(settings, last, chosen)
     take_over(settings)
     lines = read_lines(path)
     kept = lines if has_log(settings) else [line for line in lines if not line.startswith(LOG)]
     wanted = following(kept, settings, chosen)
     if wanted != lines:
         write_lines(settings, path, wanted)
+
+
+def check_site(settings: Settings, last: str, chosen: str) -> None:
+    """Keep the data if the writes have left this site. Raises RefusedError for a primary that may be outdated."""
+    if last == settings.address and not settings.is_at_own_site(chosen):
+        keep_data(settings)
+    if chosen == settings.address and Path(settings.state, STARTED).exists() and not is_confirmed(settings):
+        raise RefusedError("the other site may have taken over. Waiting for a majority of the Sentinels")
+    Path(settings.state, STARTED).touch()
 
 
 def wait_for_primary(settings: Settings, last: str) -> str:

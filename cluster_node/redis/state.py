@@ -44,6 +44,8 @@ def server_row(settings: Settings) -> dict[str, Any]:
         "follows": names(settings).get(state.follows),
         "linked": state.linked,
         "replicas": state.replicas,
+        "offset": state.offset,
+        "silent_seconds": state.silent_seconds,
         "used_bytes": int(row["used_memory"]),
         "limit_bytes": int(row["maxmemory"]),
         "counters": {name: int(row[field]) for name, field in COUNTERS.items()},

@@ -19,7 +19,7 @@ PAUSE_SECONDS = 10  # after this time, the primary answers writes again, whateve
 CATCH_UP_SECONDS, TAKE_OVER_SECONDS = 3.0, 6.0
 NOTICE_SECONDS = 15.0  # Sentinel reads the priorities of replicas every 10 seconds
 PERIOD = 0.05
-USUAL, PREFERRED = 100, 1  # values of replica-priority; Sentinel chooses the lowest
+USUAL, PREFERRED, NEVER = 100, 1, 0  # values of replica-priority; Sentinel chooses the lowest above 0
 
 
 def hand_over(settings: Settings) -> None:

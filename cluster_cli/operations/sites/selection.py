@@ -1,15 +1,21 @@
-"""Find the sites of databases that a command names."""
+"""Find the sites of databases and caches that a command names."""
 
 from cluster_cli.base.errors import ClusterError, Exit
+from cluster_cli.services.caches.sites import nodes_by_site
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.problems import did_you_mean
 from cluster_cli.topology.site_pairs import pairs
 
 
-def named_sites(topology: Topology, name: str) -> list[str]:
+def caches_at(topology: Topology, site: str) -> list[str]:
+    """Return the caches with two sites that have nodes with this `site`."""
+    return [name for name, cache in topology.caches.items() if site in nodes_by_site(topology, cache)]
+
+
+def named_sites(topology: Topology, name: str, *, or_caches: bool = False) -> list[str]:
     """Return the database with this name, or all databases with two sites whose nodes have it as their `site`.
 
-    Raises ClusterError (exit 2) if there is none.
+    Raises ClusterError (exit 2) if there is none, unless `or_caches` is set and a cache has that site.
     """
     places = {site: place_of(topology, site) for pair in pairs(topology).values() for site in pair.sites}
     if name in places:
@@ -18,14 +24,17 @@ def named_sites(topology: Topology, name: str) -> list[str]:
     if both := [pair for pair in pairs(topology).values() if set(pair.sites) <= set(found)]:
         what = f"both {both[0].first} and {both[0].second} are at site {name}"
         raise ClusterError(what, hint="name one of them", code=Exit.USAGE)
-    if found:
+    if found or (or_caches and caches_at(topology, name)):
         return found
-    if not places:
+    cached = [site for cache in topology.caches.values() if or_caches for site in nodes_by_site(topology, cache)]
+    if not places and not cached:
         hint = "add one with `second_site`; see docs/how-to/second-site.md"
         raise ClusterError("no database of this cluster has a second site", hint=hint, code=Exit.USAGE)
-    known = list(dict.fromkeys([*places, *filter(None, places.values())]))
+    known = list(dict.fromkeys([*places, *filter(None, places.values()), *cached]))
     hint = did_you_mean(name, known) or f"choose from: {', '.join(known)}"
-    raise ClusterError(f'"{name}" is not a site of a database', hint=hint, code=Exit.USAGE)
+    raise ClusterError(
+        f'"{name}" is not a site of a database{" or cache" if cached else ""}', hint=hint, code=Exit.USAGE
+    )
 
 
 def place_of(topology: Topology, database: str) -> str | None:

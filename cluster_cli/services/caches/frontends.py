@@ -28,10 +28,11 @@ IDLE = "8h"
 def frontends(topology: Topology) -> Iterator[ServiceFrontend]:
     """Yield the frontend of each cache behind a load balancer."""
     for name, cache in redis_caches(topology).items():
-        if cache.through:
+        for balancer in cache.balancers:
+            field = ("through",) if balancer == cache.through else ("second_site", "through")
             yield ServiceFrontend(
-                balancer=cache.through,
-                through=("caches", name, "through"),
+                balancer=balancer,
+                through=("caches", name, *field),
                 port_field=("caches", name, "port"),
                 bind=cache.service_port,
                 backend=f"{name}-cache",

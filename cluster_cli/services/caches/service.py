@@ -13,6 +13,7 @@ from cluster_cli.services.caches.members import members
 from cluster_cli.services.caches.precheck import PRECHECK
 from cluster_cli.services.caches.rules import RULES
 from cluster_cli.services.caches.secrets import SECRETS
+from cluster_cli.services.caches.sites import each_site_can_work_alone
 from cluster_cli.services.caches.snapshots import backups_are_possible, snapshots
 from cluster_cli.services.caches.status import STATUS
 from cluster_cli.services.caches.variables import METRICS, caches_by_node, redis_caches, redis_vars
@@ -21,6 +22,7 @@ from cluster_cli.topology.model import Topology
 from cluster_cli.topology.names import virtual_names
 
 SERVER, SENTINEL, REPORTER = "cluster-cache", "cluster-sentinel", "cluster-cache-metrics"
+SITE_GUARD = "cluster-cache-site"
 
 
 def on_node(cluster: Cluster, node: str) -> Iterator[Role]:
@@ -36,6 +38,7 @@ def redis_on_node(cluster: Cluster, node: str) -> Iterator[Role]:
         runs = {
             SERVER: node in cache.nodes,
             SENTINEL: node in cache.voters,
+            SITE_GUARD: "redis_site" in found,
             REPORTER: found["redis_metrics_seconds"],
         }
         packages = (f"{engine}-sentinel", f"{engine}-server", f"{engine}-tools")
@@ -47,8 +50,9 @@ def certificates(topology: Topology, node: str) -> Iterator[Certificate]:
     """Yield the certificates of a node. That of Redis or Valkey is also valid for its load balancer."""
     if node in caches_by_node(topology):
         _, cache = caches_by_node(topology)[node]
-        balancer = topology.load_balancers.get(cache.through or "")
-        names, vips = virtual_names(topology, balancer) if balancer else ([], [])
+        known = topology.load_balancers
+        virtual = [virtual_names(topology, known[name]) for name in cache.balancers if name in known]
+        names, vips = [name for each, _ in virtual for name in each], [vip for _, each in virtual for vip in each]
         yield Certificate(cache.engine, tuple(names), tuple(vips), usage="both", group=cache.engine)
     if any(node in balancer.nodes for balancer in balancers(topology)):
         # With a certificate, the node also gets the CA certificate that its health checks need.
@@ -59,7 +63,8 @@ def certificates(topology: Topology, node: str) -> Iterator[Certificate]:
 def balancers(topology: Topology) -> Iterator[LoadBalancer]:
     """Yield the load balancers of caches."""
     known = topology.load_balancers
-    yield from (known[cache.through] for cache in redis_caches(topology).values() if cache.through in known)
+    for cache in redis_caches(topology).values():
+        yield from (known[name] for name in cache.balancers if name in known)
 
 
 def listeners(topology: Topology) -> Iterator[Listener]:
@@ -73,7 +78,7 @@ CACHES = Service(
     title="Run caches",
     roles=("redis", "memcached"),
     on_node=on_node,
-    rules=(*RULES, backups_are_possible, *memcached.RULES),
+    rules=(*RULES, each_site_can_work_alone, backups_are_possible, *memcached.RULES),
     frontends=frontends,
     listeners=listeners,
     certificates=certificates,
@@ -84,6 +89,6 @@ CACHES = Service(
     precheck=PRECHECK,
     snapshots=snapshots,
     drills=drills,
-    stop_if_removed=(SERVER, SENTINEL, REPORTER, memcached.UNIT, memcached.REPORTER),
+    stop_if_removed=(SERVER, SENTINEL, REPORTER, SITE_GUARD, memcached.UNIT, memcached.REPORTER),
     together=True,
 )

@@ -6,6 +6,7 @@ from typing import Any
 
 from cluster_cli.contract.host import Host
 from cluster_cli.contract.status import Answers, Status, StatusProblem, reachable
+from cluster_cli.services.caches.sites import nodes_by_site
 from cluster_cli.services.caches.variables import redis_caches
 from cluster_cli.topology.addresses import address_texts
 from cluster_cli.topology.caches import SENTINEL_PORT, Cache
@@ -31,15 +32,21 @@ def described(topology: Topology, cache: Cache, found: Mapping[str, Mapping[str,
         "majority": any(row and row["majority"] for row in sentinels.values()),
         "primary": chosen if chosen in nodes and nodes[chosen]["state"] == PRIMARY else None,
         "nodes": nodes,
+        "sites": nodes_by_site(topology, cache),
     }
 
 
 def server(row: Mapping[str, Any] | None) -> dict[str, Any]:
     """Return the state of a server, and how much of its memory is used."""
     if row is None:
-        return {"state": None, "memory_percent": None}
+        return {"state": None, "memory_percent": None, "offset": None, "silent_seconds": None}
     state = PRIMARY if row["primary"] else REPLICA if row["linked"] else DISCONNECTED
-    return {"state": state, "memory_percent": round(100 * row["used_bytes"] / max(1, row["limit_bytes"]))}
+    return {
+        "state": state,
+        "memory_percent": round(100 * row["used_bytes"] / max(1, row["limit_bytes"])),
+        "offset": row.get("offset"),
+        "silent_seconds": row.get("silent_seconds"),
+    }
 
 
 def addresses(topology: Topology, cache: Cache) -> dict[str, str]:
@@ -55,7 +62,7 @@ def problems(document: Mapping[str, Any]) -> Iterator[StatusProblem]:
     answering = reachable(document)
     for name, row in document["caches"].items():
         if row["primary"] is None:
-            yield StatusProblem(f"cache {name}: no node takes writes", "cluster up")
+            yield StatusProblem(f"cache {name}: no node takes writes", command_without_primary(row, answering))
         if not row["majority"]:
             yield StatusProblem(
                 f"cache {name}: its Sentinels have no majority, so there is no failover", "cluster up"
@@ -64,6 +71,12 @@ def problems(document: Mapping[str, Any]) -> Iterator[StatusProblem]:
             if each["state"] == DISCONNECTED and answering.get(node):
                 text = f"{node}: its server of cache {name} is not connected to the primary"
                 yield StatusProblem(text, f"cluster logs -n {node} -s cluster-cache")
+
+
+def command_without_primary(row: Mapping[str, Any], answering: Mapping[str, bool]) -> str:
+    """Return the command for a cache without a primary. It is a promotion if only one of two sites answers."""
+    sites = [site for site, nodes in row["sites"].items() if any(answering.get(node) for node in nodes)]
+    return f"cluster site promote {sites[0]} --dry-run" if len(sites) == 1 else "cluster up"
 
 
 def rows(caches: Mapping[str, Any]) -> Iterator[tuple[str, str]]:

@@ -4,6 +4,7 @@ from collections.abc import Iterable, Mapping
 from typing import Any
 
 from cluster_cli.contract.certificate_files import AUTHORITY, folder
+from cluster_cli.services.caches.sites import nodes_by_site
 from cluster_cli.topology.addresses import address_texts
 from cluster_cli.topology.cache import cached_per_topology
 from cluster_cli.topology.caches import CLUSTER_ACCOUNT, REPLICATED, WATCHER, Cache, cache_account
@@ -31,7 +32,9 @@ def redis_vars(topology: Topology, node: str) -> dict[str, Any]:
     name, cache = caches_by_node(topology)[node]
     address_of = address_texts(topology, "cluster")
     seconds = topology.monitoring.interval_seconds if topology.monitoring else 0
+    site = next((nodes for nodes in nodes_by_site(topology, cache).values() if node in nodes), ())
     return {
+        **({"redis_site": [each["address"] for each in addressed(address_of, site)]} if site else {}),
         "redis_cache": name,
         "redis_engine": cache.engine,
         "redis_address": address_of[node],

@@ -6,6 +6,8 @@ redis_port: 6379
 # Nodes with a server, and nodes with Sentinel. An example of both is [{name: c1, address: 10.0.0.11}].
 redis_servers: []
 redis_sentinels: []
+# If the cache has two sites, the addresses of the servers at the site of this node.
+redis_site: []
 redis_memory_megabytes: 1024
 redis_eviction: noeviction
 redis_persistence: snapshots

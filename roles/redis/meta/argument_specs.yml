@@ -34,6 +34,10 @@ argument_specs:
         elements: dict
         description: Nodes with Sentinel, at least three.
         options: *node
+      redis_site:
+        type: list
+        elements: str
+        description: If the cache has two sites, the addresses of the servers at the site of this node.
       redis_memory_megabytes:
         type: int
         description: Maximum size of the data, in MiB.

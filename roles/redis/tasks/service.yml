@@ -29,6 +29,16 @@
     timeout: 60 # Sentinels find each other within seconds
   when: __redis_votes
 
+- name: Keep the writes at one site
+  cluster.core.service_config:
+    service: "{{ __redis_site_guard }}"
+    restart_config:
+      - "{{ __redis_folder }}/node.json"
+      - "{{ __redis_program }}"
+      - "{{ __redis_units }}/{{ __redis_site_guard }}.service"
+    reload: false
+  when: redis_site | length > 0
+
 - name: Report metrics
   cluster.core.service_config:
     service: "{{ __redis_reporter }}"

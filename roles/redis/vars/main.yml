@@ -6,6 +6,7 @@ __redis_packages:
 __redis_server: cluster-cache
 __redis_sentinel: cluster-sentinel
 __redis_reporter: cluster-cache-metrics
+__redis_site_guard: cluster-cache-site
 __redis_units: /etc/systemd/system
 
 __redis_folder: /etc/cluster/redis
@@ -64,7 +65,7 @@ __redis_files: >-
                               'secret': each['secret'] | default(false),
                               'content': lookup('cluster.core.template', each['name'] ~ '.j2')}) -%}
   {%- endfor -%}
-  {%- for name in [__redis_server, __redis_sentinel, __redis_reporter] -%}
+  {%- for name in [__redis_server, __redis_sentinel, __redis_reporter] + ([__redis_site_guard] if redis_site else []) -%}
   {%-   set _ = found.append({'path': __redis_units ~ '/' ~ name ~ '.service',
                               'content': lookup('cluster.core.template', name ~ '.service.j2')}) -%}
   {%- endfor -%}

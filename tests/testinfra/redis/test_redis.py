@@ -109,12 +109,12 @@ def test_load_balancers_lead_to_the_primary(pytestconfig):
     """A client connects from this machine. The certificate of the server is also valid for the virtual IP."""
     topology = pytestconfig.cluster_workspace.topology
     paths = pytestconfig.cluster_workspace.paths
-    behind = {name: each for name, each in topology.caches.items() if each.through}
+    behind = {name: each for name, each in topology.caches.items() if each.balancers}
     if not behind:
         pytest.skip("no cache has a load balancer")
     chain = tls.root_certificate(str(paths.secrets), topology.name)
     for name, cache in behind.items():
-        for vip in topology.load_balancers[cache.through].virtual_ips[:1]:
+        for vip in (vip for each in cache.balancers for vip in topology.load_balancers[each].virtual_ips[:1]):
             password = Secrets.open(Path(paths.secrets), topology.name).get(cache_account(name, WATCHER))
             with connect(Request(str(vip.address), cache.service_port, chain=chain)) as connection:
                 assert "master" in role(connection, password), name
