@@ -101,7 +101,8 @@ class Cache(Model):
     @property
     def balancers(self) -> tuple[str, ...]:
         """Return the names of the load balancers, at both sites."""
-        return tuple(dict.fromkeys(filter(None, (self.through, self.second_site and self.second_site.through))))
+        names = (self.through, self.second_site.through if self.second_site else None)
+        return tuple(dict.fromkeys(filter(None, names)))
 
     @property
     def voters(self) -> tuple[str, ...]:

@@ -20,13 +20,11 @@ def nodes_by_site(topology: Topology, cache: Cache) -> dict[str, list[str]]:
 def each_site_can_work_alone(topology: Topology) -> Iterator[Problem]:
     """Report caches whose sites could not take the writes without each other."""
     for name, cache in topology.caches.items():
-        if cache.second_site is None:
+        if cache.second_site is None or cache.engine not in REPLICATED:
             continue
         path: FieldPath = ("caches", name, "second_site")
         sites, second = nodes_by_site(topology, cache), cache.second_site.site
-        if cache.engine not in REPLICATED:
-            yield Problem(path, f"{cache.engine} has no replicas", "remove it, and add a cache at each site")
-        elif len(sites) != 2 or "" in sites or second not in sites:
+        if len(sites) != 2 or "" in sites or second not in sites:
             what = f"the nodes of the cache must be at exactly two sites, one of them {second}"
             yield Problem((*path, "site"), what, "set `site` for each of them under `nodes`")
         elif topology.nodes[cache.nodes[0]].site == second:

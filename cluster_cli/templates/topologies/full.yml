@@ -224,6 +224,7 @@ caches: # Redis or Valkey: a primary, its replicas, and Sentinels that promote a
     nodes: [db1, db2, db3]
     # sentinels: [db1, db2, web1] # for a cache on two nodes, add a third node that only votes
     # through: edge # the load balancer that finds the primary for clients; default: clients ask Sentinel
+    # second_site: {site: west, through: edge-west} # its nodes with `site: west` only follow, until `cluster site switch`
     port: 6379
     memory: 64m
     eviction: noeviction # refuse writes when memory is full; or `allkeys-lru`: delete the least recently used keys

@@ -1,0 +1,71 @@
+"""The guard that keeps the writes of a cache at one site."""
+
+from types import SimpleNamespace
+
+import pytest
+
+from cluster_node.redis import site_guard
+from cluster_node.redis.settings import Settings
+from cluster_node.redis.site_guard import LEASE_SECONDS, MIN_REPLICAS, PREFERRED_SECONDS, TOO_MANY, Guard
+
+
+class Node:
+    """A server with the address e1, its Sentinels and its clock."""
+
+    def __init__(self):
+        self.now, self.follows, self.confirmed = 0.0, "", True
+        self.config = {"replica-priority": 100, MIN_REPLICAS: 1}
+
+    def call(self, _config, verb, name, value=None):
+        if verb == "SET":
+            self.config[name] = value
+        return [name, str(self.config[name])]
+
+    def check(self, after=1.0):
+        self.now += after
+        self.guard.check(self)
+
+
+@pytest.fixture
+def node(tmp_path, monkeypatch):
+    found, data = Node(), tmp_path / "sessions"
+    data.mkdir()
+    monkeypatch.setattr(site_guard, "clock", lambda: found.now)
+    monkeypatch.setattr(site_guard, "read", lambda _: SimpleNamespace(follows=found.follows))
+    monkeypatch.setattr(site_guard, "is_confirmed", lambda _: found.confirmed)
+    monkeypatch.setattr(site_guard, "wanted", lambda _: {MIN_REPLICAS: "1"})
+    monkeypatch.setattr(site_guard, "save", lambda _: (data / "dump.rdb").write_text("keys"))
+    found.guard = Guard(
+        Settings("sessions", "redis", "e1", 1, {}, {}, str(data), "", "", False, "", "", [], ["e1", "e2"])
+    )
+    return found
+
+
+@pytest.mark.parametrize(("primary", "priority"), [("", 100), ("e2", 100), ("w1", 0)])
+def test_only_replicas_at_the_site_of_the_primary_can_be_promoted(node, primary, priority):
+    node.follows = primary
+    node.check()
+    assert node.config["replica-priority"] == priority
+
+
+def test_a_preferred_replica_stays_preferred_for_a_while(node):
+    node.follows, node.config["replica-priority"] = "w1", 1
+    node.check()
+    assert node.config["replica-priority"] == 1
+    node.check(PREFERRED_SECONDS)
+    assert node.config["replica-priority"] == 0
+
+
+@pytest.mark.parametrize(("primary_afterwards", "kept"), [("", []), ("w1", ["keys"])])
+def test_a_primary_without_a_lease_stops_and_keeps_its_data_if_it_is_replaced(
+    node, tmp_path, primary_afterwards, kept
+):
+    node.confirmed = False
+    node.check(LEASE_SECONDS - 1)
+    assert node.config[MIN_REPLICAS] == 1
+    node.check(2)
+    assert node.config[MIN_REPLICAS] == TOO_MANY
+    node.confirmed, node.follows = True, primary_afterwards
+    node.check()
+    assert node.config[MIN_REPLICAS] == 1
+    assert [path.read_text() for path in tmp_path.glob("sessions.before-*/dump.rdb")] == kept
