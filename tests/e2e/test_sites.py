@@ -36,6 +36,13 @@ def sites(request: pytest.FixtureRequest, tmp_path_factory: pytest.TempPathFacto
         yield TwoSites(stack, tmp_path_factory.mktemp("ledgers"))
 
 
+@pytest.fixture(autouse=True)
+def east_is_active(sites):
+    """Undo the switch of an earlier test that failed."""
+    if DRILL and sites.state()["active"] != "main":
+        sites.run("site", "switch", "east")
+
+
 def switch(sites, to, run):
     """Switch under load, with clients at the site that hands over."""
     with sites.ledger(OTHER[to]) as ledger:
