@@ -46,7 +46,7 @@ class Engine(ABC):
     def observe(self, server: Server, term: int) -> NodeState:
         """Return the state of the server."""
         node, site = self.pair.node, self.pair.site
-        writable, receiver = not server.value("SELECT @@read_only"), self.receiver(server)
+        writable, receiver = self.is_writable(server), self.receiver(server)
         if (place := self.membership(server, busy=writable or bool(receiver))) is None:
             return NodeState(node, site, term, writable=writable, receiver=receiver)
         # The history is read last. With a newer position than history, the node would seem to have its own writes.
@@ -57,6 +57,10 @@ class Engine(ABC):
             self.catch_up(server)
         facts = place.members, place.group, position, writable, read_history(server), receiver
         return NodeState(node, site, term, True, *facts, may_write=place.may_write)
+
+    def is_writable(self, server: Server) -> bool:
+        """Return whether applications can write."""
+        return not server.value("SELECT @@read_only")
 
     def receiver(self, server: Server) -> Receiver | None:
         """Return the replication from the other site; None if this node has none."""

@@ -1,7 +1,7 @@
 """A member of a MySQL group."""
 
 from cluster_node.base.mysql import Server
-from cluster_node.mysql.group import ONLINE, PRIMARY, Member, in_working_group, own_state
+from cluster_node.mysql.group import ONLINE, PRIMARY, RECOVERING, Member, in_working_group, own_state
 from cluster_node.sites.engines.engine import Membership
 from cluster_node.sites.engines.mysql import MySQL
 from cluster_node.sites.state import NodeState
@@ -17,6 +17,12 @@ OPENS_PRIMARIES = f"SELECT enabled FROM mysql.replication_group_member_actions W
 
 class GroupReplication(MySQL):
     """Only the primary takes writes, or replicates from the other site."""
+
+    def is_writable(self, server: Server) -> bool:
+        """See the base class. A joining member switches `read_only` off to clone, but cannot commit."""
+        if not super().is_writable(server):
+            return False
+        return not any(row["own"] and row["state"] == RECOVERING for row in server.rows(MEMBERS))
 
     def membership(self, server: Server, *, busy: bool) -> Membership | None:
         """See the base class. A new primary first applies what its predecessor has committed."""
