@@ -23,6 +23,7 @@ OTHER = {"east": "west", "west": "east"}
 # Seconds between the rows of a writer. One thread at the other site applies the rows of all writers, and in
 # `make test` it shares the processors with another lab.
 PAUSE = 0.2 if DRILL else 1.5
+MYSQL_PAUSE = 0.6  # six MySQL servers on two cores cannot apply more
 
 
 class TwoSites:
@@ -93,13 +94,14 @@ class TwoSites:
         self.stack.settle(120)
 
     @contextmanager
-    def ledger(self, site: str, pause: float = PAUSE) -> Iterator[Ledger]:
+    def ledger(self, site: str, pause: float = 0) -> Iterator[Ledger]:
         """Let clients write to a new table through the load balancer of a site."""
         table, address = f"ledger_{next(TABLES)}", self.addresses[site]
         with closing(
             connect(address, self.port, "shop", self.password, "shop", trusting(self.authority), 30)
         ) as opened:
             prepare(opened, table)
+        pause = pause or (max(PAUSE, MYSQL_PAUSE) if self.engine == "mysql" else PAUSE)
         account = (address, self.port, "shop", self.password, "shop", self.authority)
         with Ledger(*account, self.folder / table, WRITERS, SEED, table=table, pause=pause) as ledger:
             ledger.wait_for(ROWS, 60)
