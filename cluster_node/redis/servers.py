@@ -16,7 +16,7 @@ class Server:
         synced: Whether the server has been connected to its primary at some time since it started.
         offset: The replication offset, which is the server's position in the stream of writes.
         replicas: The number of connected replicas.
-        silent_seconds: For how long a replica has been without its primary. None if it is connected, or never was.
+        silent_seconds: For how long a replica has received nothing from its primary. None if it never did.
     """
 
     follows: str
@@ -32,7 +32,7 @@ def read(connection: Connection) -> Server:
     row = connection.info("replication")
     is_primary = row["role"] == "master"
     linked = row.get("master_link_status") == "up"
-    silent = int(row.get("master_link_down_since_seconds", -1))
+    silent = int(row.get("master_last_io_seconds_ago" if linked else "master_link_down_since_seconds", -1))
     return Server(
         follows="" if is_primary else row["master_host"],
         linked=linked,

@@ -8,6 +8,8 @@ from cluster_node.redis.sentinels import has_majority, view
 from cluster_node.redis.servers import read, server
 from cluster_node.redis.settings import Settings
 
+# The messages of the Sentinels reach a replica every two seconds. It notices a cut link only after a minute.
+SILENT_SECONDS = 5
 COUNTERS = {  # maps each metric to its field in INFO
     "clients": "connected_clients",
     "commands_total": "total_commands_processed",
@@ -42,7 +44,7 @@ def server_row(settings: Settings) -> dict[str, Any]:
     return {
         "primary": not state.follows,
         "follows": names(settings).get(state.follows),
-        "linked": state.linked,
+        "linked": state.linked and not (settings.site and (state.silent_seconds or 0) >= SILENT_SECONDS),
         "replicas": state.replicas,
         "offset": state.offset,
         "silent_seconds": state.silent_seconds,

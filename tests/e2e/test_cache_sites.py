@@ -111,6 +111,7 @@ def test_a_lost_site_does_not_start_as_the_primary_while_it_is_cut_off(cache):
     run(cache, "site", "cut", "west")
     for node in nodes:
         cache.stack.lab.kill(node)
+    wait_for("east to notice it", lambda: cache.state()["nodes"]["east1"]["state"] == "disconnected", 30, every=1)
     run(cache, "site", "promote", "east", "--yes")
     for node in nodes:
         cache.stack.lab.start(node)

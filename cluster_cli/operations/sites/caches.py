@@ -70,7 +70,9 @@ class Promotion(AtSite):
                 f"{self.site} cannot take the writes of cache {live.name}", why, "see: cluster status", lines
             )
         node = max(silent, key=lambda each: own[each]["offset"])
-        lines += (f"missing: the writes after {node} lost the primary, {short_duration(silent[node])} ago",)
+        lines += (
+            f"missing: all writes since {node} lost the primary, at least {short_duration(silent[node])} ago",
+        )
         stake = f"keys that only the other site has written will be missing from cache {live.name}"
         return Plan(node, f"let {node} take the writes of cache {live.name}", lines, stake)
 
