@@ -7,7 +7,7 @@ from cluster_node.redis.sentinels import on_all
 from cluster_node.redis.servers import server
 from cluster_node.redis.settings import SENTINEL_PORT, Settings
 from cluster_node.redis.site_guard import LEASE_SECONDS, PERIOD
-from cluster_node.redis.switchover import preferred, promoted, start_failover
+from cluster_node.redis.switchover import call, preferred, promoted, start_failover
 
 # The old primary notices the end of its lease in its next check, in which it may wait for Sentinels.
 SILENT_SECONDS = LEASE_SECONDS + 5
@@ -26,6 +26,9 @@ def take_over(settings: Settings) -> None:
             if "INPROG" not in str(error):  # a Sentinel has already begun by itself
                 raise
         promoted(settings, {"": settings.address})
+    # The primary needs a replica to take writes. Sentinel would first wait for those at the lost site.
+    others = {address: address for address in settings.site if address != settings.address}
+    on_all(others, lambda address: call(settings, address, "REPLICAOF", settings.address, settings.port))
 
 
 def has_lease_ended(settings: Settings) -> bool:

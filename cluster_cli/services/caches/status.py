@@ -71,6 +71,9 @@ def problems(document: Mapping[str, Any]) -> Iterator[StatusProblem]:
             if each["state"] == DISCONNECTED and answering.get(node):
                 text = f"{node}: its server of cache {name} is not connected to the primary"
                 yield StatusProblem(text, f"cluster logs -n {node} -s cluster-cache")
+            elif each["state"] == PRIMARY and row["primary"] not in (None, node):
+                text = f"{node}: its server of cache {name} has been replaced, but does not follow the new primary"
+                yield StatusProblem(text, f"cluster logs -n {node} -s cluster-sentinel")
 
 
 def command_without_primary(row: Mapping[str, Any], answering: Mapping[str, bool]) -> str:
