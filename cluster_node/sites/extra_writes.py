@@ -26,9 +26,9 @@ SCHEMA_CHANGE = re.compile(rb" ddl|\trbr_only=no")
 ROW = re.compile(rb"### (INSERT|UPDATE|DELETE)(?: INTO| FROM)? (`.*`)$")
 TABLE_MAP, HISTORY_TABLE = b"\tTable_map: ", b"\tTable_map: `mysql`.`cluster_site` "
 # Without these statements, the writes get new GTIDs when they are applied to the active site.
-OLD_GTID = re.compile(
-    rb"(/\*M?!\d+ )?SET @@session\.(gtid_domain_id|gtid_seq_no|gtid_next|server_id) ?=", re.IGNORECASE
-)
+OLD_GTID = re.compile(rb"(/\*M?!\d+ )?SET @@session\.(gtid_domain_id|gtid_seq_no|server_id) ?=", re.IGNORECASE)
+# MySQL must be told to assign new GTIDs. Otherwise it refuses the writes.
+NEXT_GTID, NEW_GTID = b"SET @@SESSION.GTID_NEXT=", b"SET @@SESSION.GTID_NEXT= 'AUTOMATIC'/*!*/;\n"
 
 
 class Summary:
@@ -48,7 +48,9 @@ class Summary:
             elif found := ROW.match(line):
                 table = found[2].decode(errors="replace").replace("`", "")
                 self.rows.setdefault(table, Counter())[found[1].decode().lower()] += 1
-            if not OLD_GTID.match(line):
+            if line.startswith(NEXT_GTID):
+                yield NEW_GTID
+            elif not OLD_GTID.match(line):
                 yield line
 
 

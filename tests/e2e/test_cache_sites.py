@@ -87,6 +87,7 @@ def test_a_failover_stays_within_its_site(cache):
 
 def test_a_site_that_is_cut_off_stops_and_keeps_its_extra_keys(cache):
     old, east = cache.primary(), Cache(cache.stack, cache.login, ADDRESSES["east"])
+    cache.call("DEL", "only-at-east")
     cache.call("SET", "before-the-cut", "1")
     run(cache, "site", "cut", "east")
     east.call("SET", "only-at-east", "1")

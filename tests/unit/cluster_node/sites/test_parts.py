@@ -98,7 +98,7 @@ def test_saved_writes_of_mysql_are_counted_and_lose_their_gtids():
         b"SET @@SESSION.GTID_NEXT= '6f1b6f9a-8f0c-5f6f-9a53-0a4a52f0c0de:9'/*!*/;\n",
     ]
     summary = Summary(7)
-    assert list(summary.count(lines)) == lines[:3]
+    assert list(summary.count(lines)) == [*lines[:3], b"SET @@SESSION.GTID_NEXT= 'AUTOMATIC'/*!*/;\n"]
     assert (summary.transactions, summary.schema_changes, summary.rows) == (2, 1, {"shop.orders": {"update": 1}})
 
 
