@@ -14,6 +14,7 @@ def refusal(monkeypatch: pytest.MonkeyPatch, to: str | None, **states: str | Non
     primary = next((node for node, state in states.items() if state == "primary"), None)
     document: dict[str, Any] = {
         "primary": primary,
+        "sites": {},
         "nodes": {node: {"state": row} for node, row in states.items()},
     }
     monkeypatch.setattr(LiveCache, "state", lambda _: document)

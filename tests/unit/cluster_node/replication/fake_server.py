@@ -3,12 +3,13 @@
 from typing import Any
 
 COLUMNS = {
-    "SHOW SLAVE STATUS": ("Master_Host", "Master_Port", "Using_Gtid", "Slave_IO_Running", "Slave_SQL_Running",
-                          "Seconds_Behind_Master", "Gtid_IO_Pos"),
+    "SHOW ALL SLAVES STATUS": ("Master_Host", "Master_Port", "Using_Gtid", "Slave_IO_Running",
+                               "Slave_SQL_Running", "Seconds_Behind_Master", "Gtid_IO_Pos"),
     "SHOW REPLICA STATUS": ("Source_Host", "Source_Port", "Auto_Position", "Replica_IO_Running",
                             "Replica_SQL_Running", "Seconds_Behind_Source", "Retrieved_Gtid_Set"),
 }  # fmt: skip
 NO_ERRORS = {"Last_IO_Errno": 0, "Last_SQL_Errno": 0, "Last_IO_Error": "", "Last_SQL_Error": ""}
+CHANNEL = {"Connection_name": "", "Channel_Name": ""}
 
 
 class Server:
@@ -36,7 +37,7 @@ class Server:
         received = self.received.pop(0) if len(self.received) > 1 else self.received[0]
         gtid = "Slave_Pos" if "SLAVE" in sql else "1"
         values = ("192.0.2.1", 3306, gtid, self.io, self.sql, 0, received)
-        return [{**dict(zip(COLUMNS[sql], values, strict=True)), **NO_ERRORS, "SQL_Delay": self.delay}]
+        return [{**dict(zip(COLUMNS[sql], values, strict=True)), **NO_ERRORS, **CHANNEL, "SQL_Delay": self.delay}]
 
     def execute(self, sql: str, *values: object) -> None:
         """Record a statement, and start or stop the threads."""
