@@ -165,8 +165,7 @@ def test_logs_are_merged_and_filtered(lab: Stack) -> None:
         assert done.code == 0, done
         return [row for line in done.out.splitlines() if mark in (row := json.loads(line))["message"]]
 
-    # After the earlier faults, a sender may need 10 s to notice a broken connection, and 10 s to retry.
-    print("all records arrived after", wait_for("all four", lambda: len(shown()) == 4, 60, every=0.5), "s")
+    wait_for("all four", lambda: len(shown()) == 4, 20, every=0.5)
     rows = shown("--since", "-5min", "--until", "now")
     assert [row["node"] for row in rows] == ["web1", "lb1", "lb2", "web1"]
     assert [row["at"] for row in rows] == sorted(row["at"] for row in rows)
