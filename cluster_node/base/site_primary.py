@@ -32,7 +32,7 @@ def resign() -> None:
 
 
 def take_office() -> None:
-    """Undo `resign`."""
+    """Let the service make this server writable again, and start replication on it."""
     with suppress(FileNotFoundError):
         os.unlink(RESIGNED)
 

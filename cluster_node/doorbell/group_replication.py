@@ -7,7 +7,7 @@ from cluster_node.mysql.group import OFFLINE, ONLINE, PRIMARY, UNREACHABLE, has_
 
 MEMBERS = """SELECT member_id = @@server_uuid, member_state, member_role
     FROM performance_schema.replication_group_members"""
-# A server that only root can write to counts as read-only too.
+# The query uses read_only, because applications cannot write then either, even if super_read_only is off.
 # The third column is the lag: the age of the oldest transaction being applied, measured from its original commit.
 SELF = """SELECT @@read_only, @@offline_mode, (SELECT COALESCE(MAX(GREATEST(0, TIMESTAMPDIFF(MICROSECOND,
     applying_transaction_original_commit_timestamp, NOW(6)))), 0) / 1000000

@@ -25,7 +25,7 @@ from cluster_node.redis.state_files import (
 )
 
 FAILOVER_SECONDS, PERIOD = 60.0, 0.2
-STARTED = "started-with-two-sites"  # a file. At the first start, the Sentinels do not run yet.
+STARTED = "started-with-two-sites"  # this file is missing at the first start, when no Sentinel runs yet
 
 
 class Peer(Enum):

@@ -8,7 +8,7 @@ from cluster_node.redis.sentinels import has_majority, view
 from cluster_node.redis.servers import read, server
 from cluster_node.redis.settings import Settings
 
-# The messages of the Sentinels reach a replica every two seconds. It notices a cut link only after a minute.
+# A replica reports a cut link only after a minute. Over a working link, it gets a message every two seconds.
 SILENT_SECONDS = 5
 COUNTERS = {  # maps each metric to its field in INFO
     "clients": "connected_clients",

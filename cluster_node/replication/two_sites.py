@@ -1,4 +1,4 @@
-"""What differs if the database has two sites. See also cluster_node/base/site_primary.py."""
+"""Extra steps for a database with two sites. See also cluster_node/base/site_primary.py."""
 
 import os
 from pathlib import Path

@@ -53,7 +53,11 @@ class Replication(Engine):
                 super().open_for_writes(server)
 
     def start_receiving(self, server: Server, source: str, after: str) -> None:
-        """See the base class. This site must not acknowledge writes: a failover at the other one ignores it."""
+        """See the base class.
+
+        This node must not acknowledge the writes of the other site. A failover there compares only that site's
+        replicas, so it would lose a write that only this node has received.
+        """
         with in_office() as allowed:
             if allowed:
                 server.execute(f"SET GLOBAL {self.replica_prefix}_enabled = OFF")
