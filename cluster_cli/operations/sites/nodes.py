@@ -91,9 +91,10 @@ def is_open(reports: Reports, site: str) -> bool:
     return is_active and bool(members) and all(each.writable and each.term == record.term for each in members)
 
 
-def recovery(live: Live) -> str:
-    """Return the command that starts a site without working members."""
-    return f"{mode_of(live).after_outage} {live.name}"
+def recovery(live: Live, reports: Reports) -> str:
+    """Return how to start a site without working members."""
+    command = f"{mode_of(live).after_outage} {live.name}"
+    return command if reports.at(live.name) else f"start its nodes (in a lab: cluster up), then: {command}"
 
 
 def refuse_silent_members(reports: Reports, nodes: Collection[str]) -> None:

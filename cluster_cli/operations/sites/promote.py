@@ -49,7 +49,7 @@ def make_plan(live: Live) -> Plan:
     if is_open(reports, live.name) and not reports.takes_writes(old):
         return Plan("", f"keep {live.name} as the active site", lines, details={"reports": reports})
     if own is None:
-        raise refused(f"{live.name} cannot take writes", "its group is down:", recovery(live), lines)
+        raise refused(f"{live.name} cannot take writes", "its group is down:", recovery(live, reports), lines)
     if own.history is None and reports.record.active != live.name:
         what = f"{live.name} has never had a copy of the data"
         raise refused(what, "state of the nodes:", "restore the database instead: cluster restore --help", lines)

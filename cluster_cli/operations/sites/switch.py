@@ -34,7 +34,7 @@ def make_plan(live: Live) -> Plan:
         why = f"it is the active site already, but {reports.problem(live.name) or 'it is still starting'}:"
         raise refused(f"{live.name} takes no writes", why, "see: cluster status", lines)
     if reports.latest(live.name) is None:
-        raise refused(f"{live.name} cannot take writes", "its group is down:", recovery(live), lines)
+        raise refused(f"{live.name} cannot take writes", "its group is down:", recovery(live, reports), lines)
     if reports.latest(old) is None:
         hint = f"see: cluster status; if {old} is lost: cluster site promote {live.name}"
         raise refused("a switch needs both sites", f"{old} cannot hand over its last writes:", hint, lines)
