@@ -1,0 +1,135 @@
+"""Machines from an inventory script and a Terraform state become a cluster, which another control machine manages.
+
+The tests depend on each other, and run in their order.
+"""
+
+import json
+from collections.abc import Iterator
+from dataclasses import dataclass
+from pathlib import Path
+
+import pytest
+
+from .support import machines
+from .support.client import Load
+from .support.command import Done, cluster, wait_for
+from .support.data_tier import only_in_drills
+from .support.machines import Machines
+from .test_drains import slow_get
+
+pytestmark = only_in_drills
+
+ADDRESS = "10.89.212.100"
+SERVICES = """
+load_balancers:
+  edge:
+    nodes: [one, two]
+    virtual_ips: [{address: 10.89.212.100, prefer: one}]
+    frontends: {shop: {bind: 80, backend: shop}}
+    backends: {shop: {nodes: [one, two], port: 8080}}
+web:
+  shop: {nodes: [one, two], port: 8080}
+"""
+
+
+@dataclass(frozen=True)
+class Site:
+    """Machines, and the directory of their cluster."""
+
+    machines: Machines
+    folder: Path
+
+
+def succeeds(*words: str | Path, env: dict[str, str] | None = None) -> Done:
+    """Run a command that must succeed."""
+    done = cluster(*words, env=env, timeout=1200)
+    assert done.code == 0, done
+    return done
+
+
+def assert_converged(folder: Path, env: dict[str, str] | None = None) -> None:
+    """Check that `cluster up` changes nothing."""
+    again = succeeds("up", folder, "--no-verify", "-o", "json", env=env)
+    assert again.json["changed"] == 0, again
+
+
+@pytest.fixture(scope="module")
+def site(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Site]:
+    """Return a cluster of two machines from an inventory script. A third machine is unused."""
+    root, releases = tmp_path_factory.mktemp("listed"), dict.fromkeys(("one", "two", "three"), "trixie")
+    with machines.running("e2e-listed", "10.89.212.0/24", releases, root / "key") as found:
+        login = {"ansible_user": machines.USER, "ansible_ssh_private_key_file": str(found.key)}
+        hosts = {name: {"ansible_host": found.addresses[name], **login} for name in ("one", "two")}
+        inventory = json.dumps({"edge": {"hosts": list(hosts)}, "_meta": {"hostvars": hosts}})
+        (script := root / "hosts.sh").write_text(f"#!/bin/sh\necho '{inventory}'\n")
+        script.chmod(0o755)
+        succeeds("init", folder := root / "e2e-listed", "--inventory", script)
+        with (folder / "topology.yml").open("a") as topology:
+            topology.write(SERVICES)
+        succeeds("up", folder)
+        yield Site(found, folder)
+
+
+def test_a_machine_of_a_terraform_state_is_added(site: Site, tmp_path: Path) -> None:
+    instances = [
+        {"attributes": {"name": name, "network_interface": [{"addresses": [address]}]}}
+        for name, address in site.machines.addresses.items()
+    ]
+    resource = {"mode": "managed", "type": "libvirt_domain", "name": "edge", "instances": instances}
+    state = tmp_path / "terraform.tfstate"
+    state.write_text(json.dumps({"version": 4, "terraform_version": "1.9.0", "resources": [resource]}))
+    with Load(ADDRESS, pause=0.2) as load:
+        succeeds("node", "add", "--inventory", state, "--like", "two", "-C", site.folder, "--yes")
+        wait_for("requests to the new node", lambda: load.good["three"], 30)
+    print(f"added: {sum(load.good.values())} pages, {len(load.bad)} failed")
+    assert not load.bad
+    assert_converged(site.folder)
+
+
+def test_a_change_that_fails_its_health_check_is_undone(site: Site) -> None:
+    def configurations() -> list[str]:
+        return [site.machines.run(name, "cat /etc/haproxy/haproxy.cfg").stdout for name in site.machines.addresses]
+
+    path, before = site.folder / "topology.yml", configurations()
+    text = path.read_text()
+    path.write_text(text.replace("port: 8080}}", "port: 8081}}"))
+    with Load(ADDRESS, pause=0.2) as load:
+        failed = cluster("up", site.folder)
+    path.write_text(text)
+    print(f"{failed.err}\nundone: {sum(load.good.values())} pages, {len(load.bad)} failed")
+    assert failed.code == 1, failed
+    assert "was undone, and haproxy is healthy" in failed.err
+    assert configurations() == before
+    assert not load.bad
+    succeeds("up", site.folder)
+
+
+def test_a_new_control_machine_needs_no_backup_node(site: Site, tmp_path: Path) -> None:
+    succeeds("backup", "keys", "--print", "--to", sheet := tmp_path / "sheet", "-C", site.folder)
+    elsewhere = {name: str(tmp_path / name) for name in ("XDG_STATE_HOME", "XDG_CONFIG_HOME")}
+    source = ("--from", f"{machines.USER}@{site.machines.addresses['two']}", "--ssh-key", site.machines.key)
+    succeeds("init", folder := tmp_path / "fetched", *source, "--recovery-sheet", sheet, env=elsewhere)
+    assert (folder / "topology.yml").read_text() == (site.folder / "topology.yml").read_text()
+    assert succeeds("status", folder, "-o", "json", env=elsewhere).json["healthy"]
+    assert_converged(folder, elsewhere)
+
+
+def test_the_holder_of_the_address_is_removed(site: Site) -> None:
+    with Load(ADDRESS, get=slow_get, pause=0.01) as load:
+        succeeds("node", "remove", "one", "-C", site.folder, "--yes")
+    print(f"removed: {sum(load.good.values())} pages, {len(load.bad)} failed")
+    assert not load.bad
+    assert not site.machines.run("one", "pgrep 'haproxy|keepalived|nginx'").stdout
+    assert_converged(site.folder)
+
+
+def test_the_removed_machine_is_added_again_from_a_static_inventory(site: Site, tmp_path: Path) -> None:
+    (inventory := tmp_path / "hosts.ini").write_text(
+        f"[edge]\none ansible_host={site.machines.addresses['one']}\n"
+    )
+    with Load(ADDRESS, pause=0.2) as load:
+        succeeds("node", "add", "--inventory", inventory, "--like", "two", "-C", site.folder, "--yes")
+        wait_for("requests to the new node", lambda: load.good["one"], 30)
+    print(f"added again: {sum(load.good.values())} pages, {len(load.bad)} failed")
+    assert not load.bad
+    assert_converged(site.folder)

@@ -1,0 +1,149 @@
+"""Nodes of caches, etcd, shares, monitoring, logs and backups come and go while clients use the cluster."""
+
+import os
+from collections.abc import Iterator
+from contextlib import contextmanager
+
+import pytest
+
+from .conftest import Stack, running
+from .support import coordination
+from .support.cache_writers import Writers
+from .support.client import Load
+from .support.command import cluster
+from .support.data_tier import only_in_drills
+from .support.removed import leaving_no_trace
+from .test_caches import PORT, login
+from .test_shares import WRITER, Share
+
+pytestmark = only_in_drills
+
+ADDRESS = "10.89.211.100"
+TOPOLOGY = """\
+name: e2e-kinds
+provider: podman
+network: {subnet: 10.89.211.0/24}
+nodes:
+  lb1: {address: 10.89.211.11}
+  lb2: {address: 10.89.211.12}
+  data1: {address: 10.89.211.21}
+  data2: {address: 10.89.211.22}
+  data3: {address: 10.89.211.23}
+  ops1: {address: 10.89.211.31}
+time: {servers: [lb1, lb2]}
+load_balancers:
+  edge:
+    nodes: [lb1, lb2]
+    virtual_ips: [{address: 10.89.211.100}]
+    frontends: {shop: {bind: 80, backend: shop}}
+    backends: {shop: {nodes: [data1, data2, data3], port: 80}}
+web:
+  shop: {nodes: [data1, data2, data3]}
+caches:
+  sessions: {nodes: [data1, data2, data3], through: edge, memory: 64m, accounts: {shop: {}}}
+coordination:
+  locks: {nodes: [data1, data2, data3], clients: [lb1], accounts: {shop: {prefixes: [/shop/]}}, quota: 64m}
+shares:
+  uploads: {nodes: [data1, lb1, lb2], mount: {path: /srv/uploads, nodes: [lb1]}}
+monitoring: {nodes: [ops1]}
+logs: {nodes: [ops1], queue: 64m}
+backup: {nodes: [ops1], files: {hosts: {nodes: [lb1], paths: [/etc/hosts]}}}
+"""
+PAUSE = 1.0  # seconds between two writes of each of the 16 writers
+LONGEST_GAP = 4.0
+
+
+@pytest.fixture(scope="module")
+def lab(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Stack]:
+    with running(tmp_path_factory.mktemp("kinds"), TOPOLOGY) as stack:
+        run(stack, "backup run")
+        yield stack
+
+
+def run(stack: Stack, command: str) -> None:
+    """Run a command that must succeed."""
+    yes = ["--yes"] if command.startswith("node") else []
+    done = cluster(*command.split(), *yes, "-C", stack.folder, timeout=1200)
+    print(f"{command}: {done.seconds:.0f} s", flush=True)
+    assert done.code == 0, done
+
+
+def primary(stack: Stack) -> str:
+    """Return the node that takes the writes of the cache."""
+    stack.settle(coordination.SETTLE_SECONDS)
+    return str(stack.status()["caches"]["sessions"]["primary"])
+
+
+def replicas(stack: Stack) -> list[str]:
+    """Return the other nodes of the cache."""
+    return sorted({*stack.workspace.topology.caches["sessions"].nodes} - {primary(stack)})
+
+
+@contextmanager
+def clients_of(stack: Stack) -> Iterator[None]:
+    """Request pages, and write to the cache and the share. Check that nothing failed, and nothing is lost."""
+    share = Share(stack)
+    share.write("lb1", WRITER.replace("SHARE", share.name).replace("sleep(0.02)", "sleep(0.2)"))
+    try:
+        with Load(ADDRESS, pause=0.2) as load, Writers(ADDRESS, PORT, login(stack), pause=PAUSE) as cache:
+            yield
+    finally:
+        written = share.written("lb1")
+    lost = cache.lost()
+    print(f"{sum(load.good.values())} pages, {len(load.bad)} failed; load average {os.getloadavg()[1]:.0f}")
+    print(f"cache: {len(cache.acknowledged)} writes, {len(lost)} lost, gap {cache.gap:.1f} s; share: {written}")
+    assert (load.bad, lost, written["errors"]) == ([], [], [])
+    assert int(stack.on("lb1", "wc -l < /srv/uploads/writes/log")) == written["lines"]
+    assert max(cache.gap, written["pause"]) < LONGEST_GAP
+
+
+def change(stack: Stack, *commands: str) -> None:
+    """Run the commands under load, and check that `cluster up` then changes nothing."""
+
+    def all_commands() -> None:
+        for command in commands:
+            run(stack, command)
+
+    with clients_of(stack):
+        (etcd,) = coordination.under([coordination.Service(stack, "locks", "lb1")], all_commands, PAUSE)
+        print(f"etcd: {etcd.acknowledged} writes, gap {etcd.gap:.1f} s, {etcd.summary}")
+        assert etcd.good, etcd.summary
+    again = cluster("up", stack.folder, "--no-verify", "-o", "json")
+    assert (again.code, again.json["changed"]) == (0, 0), again
+
+
+def test_nodes_that_are_needed_stay(lab: Stack) -> None:
+    before = (lab.folder / "topology.yml").read_text()
+    for command, reason in {
+        f"remove {primary(lab)}": "takes the writes",
+        f"drain {primary(lab)}": "takes the writes",
+        f"remove {' '.join(replicas(lab))}": "cannot be removed",
+        "remove lb2": "cannot be removed",
+        "remove ops1": "no other node has tested backups",
+        "replace ops1": "no other node has tested backups",
+        "drain ops1": "no load balancer sends it requests",
+    }.items():
+        done = cluster("node", *command.split(), "--yes", "-C", lab.folder)
+        print(f"{command}:\n{done.err}")
+        assert done.code != 0, done
+        assert reason in done.err, done
+    assert (lab.folder / "topology.yml").read_text() == before
+    lab.settle()
+
+
+def test_nodes_with_data_are_added_and_removed(lab: Stack) -> None:
+    """A share has a fixed number of copies, so these nodes have none."""
+    with leaving_no_trace(lab):
+        change(lab, "node add data4 data5 --like data3 --address 10.89.211.24", "node remove data2 data3")
+
+
+def test_a_node_with_data_is_drained_and_replaced(lab: Stack) -> None:
+    """data1 is the primary of the cache, and has a copy of the share."""
+    replica = replicas(lab)[0]
+    change(lab, f"node drain {replica}", f"node undrain {replica}", "node replace data1")
+
+
+def test_a_node_for_monitoring_logs_and_backups_is_exchanged(lab: Stack) -> None:
+    added = ("node add ops2 --like ops1 --address 10.89.211.32", "backup run")
+    with leaving_no_trace(lab):
+        change(lab, *added, "node replace ops1", "node remove ops1")
