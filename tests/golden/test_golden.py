@@ -4,6 +4,7 @@ A new case is a new .yml. `UPDATE_GOLDEN=1 pytest tests/golden` writes the expec
 """
 
 import os
+import shutil
 from contextlib import suppress
 from functools import cache
 from pathlib import Path
@@ -20,12 +21,12 @@ from cluster_cli.topology.shorthand import read_expanded
 from cluster_cli.topology.syntax import UnreadableError
 from cluster_cli.topology.validation import valid_parts
 from tests.connections import ACCESS
-from tests.golden.compact import by_variable, dump
+from tests.golden import compact
 
 HERE = Path(__file__).parent
 PROBLEMS = HERE / "problems"
 INVENTORIES = HERE / "inventories"
-PAGES = HERE / "pages"  # the status page of the first monitoring node
+EXPECTED = HERE / "expected"  # a directory for each topology in INVENTORIES
 UPDATE = bool(os.environ.get("UPDATE_GOLDEN"))
 
 
@@ -40,16 +41,11 @@ def compare(expected: Path, found: str) -> None:
     assert found == expected.read_text(encoding="utf-8")
 
 
-@pytest.mark.parametrize(
-    ("folder", "suffix", "least"),
-    [(PROBLEMS, ".txt", 45), (INVENTORIES, ".json", 8)],
-    ids=["problems", "inventories"],
-)
-def test_folder_is_complete(folder: Path, suffix: str, least: int) -> None:
-    inputs = {path.stem for path in folder.iterdir() if path.suffix == ".yml"}
-    outputs = {path.stem for path in folder.iterdir() if path.suffix == suffix}
-    assert len(inputs) >= least
-    assert inputs == outputs
+def test_every_expected_output_has_a_case() -> None:
+    assert len(cases(PROBLEMS)) >= 45
+    assert len(cases(INVENTORIES)) >= 8
+    assert sorted(path.stem for path in PROBLEMS.glob("*.txt")) == cases(PROBLEMS)
+    assert sorted(path.name for path in EXPECTED.iterdir()) == cases(INVENTORIES)
 
 
 @pytest.mark.parametrize("case", cases(PROBLEMS))
@@ -68,11 +64,16 @@ def test_inventories(case: str) -> None:
     pages = {name: host.pop("prometheus_page", None) for name, host in hosts.items()}
     for host in hosts.values():
         del host["base_removable_units"]  # the same in every topology
-    groups = {name: " ".join(group["hosts"]) for name, group in inventory["children"].items()}
-    found = {"groups": groups, "variables": by_variable(hosts)}
-    compare(INVENTORIES / f"{case}.json", dump(found) + "\n")
+    found = compact.files({name: group["hosts"] for name, group in inventory["children"].items()}, hosts)
     if page := next(filter(None, pages.values()), None):
-        compare(PAGES / f"{case}.html", page)
+        found["status-page.html"] = page
+    folder = EXPECTED / case
+    if UPDATE:
+        shutil.rmtree(folder, ignore_errors=True)
+        folder.mkdir(parents=True)
+    for name, text in found.items():
+        compare(folder / name, text)
+    assert {path.name for path in folder.iterdir()} == set(found)
 
 
 @pytest.mark.parametrize("rule", RULES, ids=lambda rule: rule.__name__)
