@@ -1,7 +1,7 @@
 """Read the state of the nodes of a database with a primary, and execute steps on them."""
 
 from collections import Counter
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from typing import Any
 
 from cluster_cli.base.outcome import Outcome
@@ -26,6 +26,11 @@ def parse_state(answer: Answer) -> NodeState | None:
     if not answer.reached:
         return None
     return reported_state(Outcome(answer.rc, answer.out, answer.err))
+
+
+def writer_problem(found: Sequence[str]) -> str:
+    """Return the problem if no node takes writes, or if several do."""
+    return f"{' and '.join(found)} both take writes" if found else "no node takes writes"
 
 
 def evidence(states: NodeStates) -> tuple[str, ...]:

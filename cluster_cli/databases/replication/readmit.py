@@ -9,7 +9,14 @@ from cluster_cli.databases.live import Live
 from cluster_cli.databases.mode import Preconditions
 from cluster_cli.databases.plan import refused
 from cluster_cli.databases.replication import logs
-from cluster_cli.databases.replication.nodes import NodeStates, evidence, node_states, step, writers
+from cluster_cli.databases.replication.nodes import (
+    NodeStates,
+    evidence,
+    node_states,
+    step,
+    writer_problem,
+    writers,
+)
 from cluster_cli.databases.replication.rejoin import START_SECONDS, set_delay
 from cluster_cli.databases.restored_position import RestoredPosition
 from cluster_cli.nodes.ssh import Answer
@@ -38,7 +45,7 @@ def preconditions(live: Live, node: str) -> Preconditions:
     if state is not None and state.held:
         raise refused(f"{node} is held", "it would apply no changes:", f"first: cluster db release {node}", lines)
     hint = "if the primary is back: cluster up --only database; if it is lost: cluster failover"
-    no_source = None if len(now) == 1 else ("not exactly one node takes writes, so none is the primary", hint)
+    no_source = None if len(now) == 1 else (writer_problem(now), hint)
     move = f"first: cluster switchover {live.name}; if its data is damaged: cluster failover {live.name}"
     stake = f"the data of {node} is set aside"
     if now and acknowledges_alone(states, now[0], node):
@@ -89,12 +96,12 @@ def has_logs_after(live: Live, node: str, position: str) -> bool:
 
 
 def primary_node(live: Live) -> tuple[str, NodeState]:
-    """Return the primary and its state. Raises ClusterError if there is not exactly one."""
+    """Return the primary and its state. Raises ClusterError if there is none, or more than one."""
     states = node_states(live)
     now = primaries(states)
     if len(now) != 1 or (state := states[now[0]]) is None:
         raise refused(
-            "not exactly one node takes writes",
+            writer_problem(now),
             "there is no primary to follow:",
             "see: cluster status",
             evidence(states),

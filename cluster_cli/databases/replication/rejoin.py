@@ -14,6 +14,7 @@ from cluster_cli.databases.replication.nodes import (
     fenced_primaries,
     node_states,
     step,
+    writer_problem,
     writers,
 )
 from cluster_cli.services.database.replication_node import NodeState, nodes_without_delay
@@ -35,7 +36,7 @@ def compare(live: Live, node: str) -> Comparison:
     lines, primaries = evidence(states), writers(states) or fenced_primaries(states)
     if len(primaries) != 1 and not (len(primaries) == 2 and node in primaries):
         hint = "if the primary is back: cluster up --only database; if it is lost: cluster failover"
-        raise refused("not exactly one node takes writes", "there is no primary to follow:", hint, lines)
+        raise refused(writer_problem(primaries), "there is no primary to follow:", hint, lines)
     primary, state = next(name for name in primaries if name != node or len(primaries) == 1), states[node]
     if state is None:
         raise refused(f"{node} does not answer", "its state is unknown:", f"see: cluster ssh {node}", lines)

@@ -7,7 +7,14 @@ from cluster_cli.databases.balancers import send_writes, writes_paused
 from cluster_cli.databases.live import Live
 from cluster_cli.databases.mode import Candidates
 from cluster_cli.databases.plan import refused
-from cluster_cli.databases.replication.nodes import NodeStates, evidence, node_states, step, writers
+from cluster_cli.databases.replication.nodes import (
+    NodeStates,
+    evidence,
+    node_states,
+    step,
+    writer_problem,
+    writers,
+)
 from cluster_cli.services.database.replication_node import TWO_WRITERS_HINT, NodeState, nodes_without_delay
 from cluster_node.mysql import positions
 
@@ -20,8 +27,9 @@ def candidates(live: Live, to: str | None) -> Candidates:
     states = node_states(live)
     lines, now = evidence(states), writers(states)
     if len(now) != 1:
-        what = f"{' and '.join(now)} both take writes" if now else "no node takes writes"
-        raise refused(what, "there is not exactly one primary:", hint_without_primary(now), lines)
+        raise refused(
+            writer_problem(now), "a switchover needs a single primary:", hint_without_primary(now), lines
+        )
     replicas = [node for node, state in states.items() if state and state.follows == now[0] and state.replicates]
     undelayed = nodes_without_delay(states, replicas)
     delayed = [node for node in replicas if node not in undelayed and to in (None, node)]
@@ -36,7 +44,7 @@ def candidates(live: Live, to: str | None) -> Candidates:
 
 
 def hint_without_primary(now: list[str]) -> str:
-    """Return the hint if there is not exactly one primary."""
+    """Return the hint if there is no primary, or more than one."""
     if now:
         return TWO_WRITERS_HINT
     return "if the primary is back: cluster up --only database; if it is lost: cluster failover"

@@ -18,7 +18,7 @@ def sentinels_form_a_majority(topology: Topology) -> Iterator[Problem]:
         path: FieldPath = ("caches", name, "sentinels" if cache.sentinels else "nodes")
         if len(set(cache.nodes)) < LEAST_SERVERS:
             what = "without a replica, no other node can take over"
-            yield Problem(("caches", name, "nodes"), what, "use at least two nodes, better three")
+            yield Problem(("caches", name, "nodes"), what, "use two or, preferably, three nodes")
         elif len(set(cache.voters)) < LEAST_SENTINELS:
             number = len(set(cache.voters))
             what = f"{number} Sentinel{'s have' if number > 1 else ' has'} no majority if one fails"

@@ -6,6 +6,7 @@ from typing import Any
 from cluster_cli.base.counts import count
 from cluster_cli.base.outcome import Outcome
 from cluster_cli.topology.databases import Database
+from cluster_node.base.majority import majority_of
 from cluster_node.mysql.group import ONLINE, PRIMARY, UNREACHABLE, has_majority
 from cluster_node.mysql.gtid_sets import GtidSet, union
 
@@ -70,7 +71,7 @@ def describe(
     primary = next((name for name in good if is_primary(nodes[name])), None)
     # The group still counts a failed node for a few seconds, so the nodes that answer are counted too.
     votes = min(member_count(nodes), sum(row["state"] is not None for row in nodes.values()))
-    tolerated = max(0, (votes - 1) // 2)
+    tolerated = max(0, votes - majority_of(votes))
     everything = union(GtidSet.parse(nodes[name]["has"]) for name in good)
     return {
         "primary": primary,

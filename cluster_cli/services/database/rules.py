@@ -28,7 +28,7 @@ def nodes_form_a_majority(topology: Topology) -> Iterator[Problem]:
         count, votes = len(set(database.nodes)), len(set(database.voters))
         if database.mode == "replication" and count < 2:
             yield Problem(
-                path, "without a replica, the data is only on the primary", "use at least two nodes, better three"
+                path, "without a replica, the data is only on the primary", "use two or, preferably, three nodes"
             )
         elif database.mode == "galera" and votes > count >= LEAST_VOTES and votes % 2 == 0:
             what = f"{count} nodes and an arbiter have {votes} votes, and an even number can split into halves"

@@ -195,10 +195,10 @@ def test_the_most_advanced_replica_takes_over() -> None:
 
 def test_a_switchover_needs_healthy_replicas() -> None:
     found = successor({"db1": primary(), "db2": replica(), "db3": replica(io="No")}, MEMBERS)
-    assert (found.new, found.why) == ("", "db3 does not replicate from db1 without errors")
+    assert (found.new, found.why) == ("", "replication from db1 does not work on db3")
     assert "db3" in successor({"db1": primary(), "db2": replica()}, MEMBERS).why
     assert "apply" in successor({"db1": primary(5000), "db2": replica(1), "db3": replica(1)}, MEMBERS).why
-    assert "not exactly one" in successor({"db1": primary(), "db2": primary(), "db3": replica()}, MEMBERS).why
+    assert "several nodes" in successor({"db1": primary(), "db2": primary(), "db3": replica()}, MEMBERS).why
 
 
 UUID = "0b5ca31a-ea9f-11f1-b574-ba34a887460d"

@@ -252,7 +252,7 @@ def test_an_empty_node_gets_a_copy_without_confirmation() -> None:
 
 
 def test_a_rejoin_needs_exactly_one_primary() -> None:
-    assert "not exactly one" in refusal(rejoin.make_plan, live(DOWN, orphan(), orphan()), "db2", False)
+    assert "no node takes writes" in refusal(rejoin.make_plan, live(DOWN, orphan(), orphan()), "db2", False)
     assert "takes the writes" in refusal(rejoin.make_plan, live(primary(), replica(), replica()), "db1", False)
     assert "already" in refusal(rejoin.make_plan, live(primary(), replica(), replica()), "db2", False)
 

@@ -30,11 +30,11 @@ def successor(states: Mapping[str, NodeState], members: Sequence[str]) -> Succes
     """Return the replica that takes over if the primary has to restart. All replicas must be healthy."""
     writers = [name for name in members if name in states and states[name].leads]
     if len(writers) != 1:
-        return Successor(why="not exactly one node takes writes")
+        return Successor(why="several nodes take writes" if writers else "no node takes writes")
     old = writers[0]
     others = [name for name in members if name != old]
     if unhealthy := [name for name in others if name not in states or not is_healthy_replica(states[name], old)]:
-        return Successor(old, why=f"{', '.join(unhealthy)} does not replicate from {old} without errors")
+        return Successor(old, why=f"replication from {old} does not work on {', '.join(unhealthy)}")
     lag = {
         name: positions.distance(states[old].position, states[name].position)
         for name in nodes_without_delay(states, others)
