@@ -62,7 +62,7 @@ def questions(topology: Topology, host: Host) -> dict[str, str]:
 
 
 def described(answers: Answers) -> dict[str, list[str]]:
-    """Return each site that is cut off, with the nodes that drop packets for it."""
+    """Return each site that is cut off, with the nodes whose nftables rules enforce the cut."""
     cuts: dict[str, list[str]] = {}
     for node, outcome in answers.to("cuts").items():
         for site in cut_sites(outcome.stdout):

@@ -44,8 +44,8 @@ def free_running(topology: Topology) -> str:
     if topology.is_lab or topology.time is None or topology.time.upstream:
         return ""
     return (
-        f"all clocks follow that of {' or '.join(topology.time.servers)}, which follows no other and drifts by"
-        " seconds a day; name your time servers in time.upstream"
+        f"all clocks follow that of {' or '.join(topology.time.servers)}, which has no external time source"
+        " and drifts by seconds a day; name your time servers in time.upstream"
     )
 
 

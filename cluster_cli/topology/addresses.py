@@ -20,7 +20,7 @@ FIRST_OFFSET = 11  # lower addresses are for the gateway and for manual use
 
 
 def cluster_subnet(topology: Topology) -> IPv4Network | None:
-    """Return the cluster's subnet. The default in a lab is a /24 of 10.89.0.0/16 derived from its name."""
+    """Return the cluster's subnet. In a lab, the default is a /24 in 10.89.0.0/16, derived from the lab's name."""
     if topology.network.subnet or not topology.is_lab:
         return topology.network.subnet
     return lab_subnet(topology.name)

@@ -1,4 +1,4 @@
-"""Backends of load balancers: servers, how they are chosen and checked, and how long they may take."""
+"""Backends of load balancers: servers, balancing, health checks and timeouts."""
 
 from typing import Annotated, Literal
 

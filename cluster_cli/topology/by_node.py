@@ -59,7 +59,7 @@ def standbys(topology: Topology) -> Parts[Database]:
 
 @cached_per_topology
 def spares(topology: Topology) -> Parts[Database]:
-    """Return the databases for which each node is a spare node, which can replace a failed one."""
+    """Return the databases of which each node is a spare. A spare can replace a failed node."""
     return by_node(topology.databases, lambda database: database.spares)
 
 

@@ -34,7 +34,7 @@ class CacheAccount(Model):
 class CacheSite(Model):
     """The second site of a cache. Its nodes follow the primary. Sentinel never moves writes between sites."""
 
-    site: Name = Field(description="The `site` of those nodes of the cache that form the second site.")
+    site: Name = Field(description="Name of the second site. The cache's nodes with this `site` belong to it.")
     through: Name | None = Field(default=None, description="Name of the load balancer at that site.")
 
 
@@ -76,8 +76,8 @@ class Cache(Model):
     )
     persistence: Literal["off", "snapshots", "log"] = Field(
         default="snapshots",
-        description="What is left of the data if all nodes fail. `off` leaves nothing, `snapshots` leaves a "
-        "snapshot that is up to an hour old, and `log` leaves all writes except those of the last second.",
+        description="Which data survives if all nodes fail. `off` keeps nothing, `snapshots` keeps a "
+        "snapshot that is up to an hour old, and `log` keeps all writes except those of the last second.",
     )
     min_replicas_to_write: Annotated[int, Field(ge=0, le=10, strict=True)] = Field(
         default=1,

@@ -1,4 +1,4 @@
-"""Find characters that come with text pasted from web pages or chats and break YAML, such as curly quotes."""
+"""Find characters that break YAML, such as curly quotes in text that was pasted from a web page or a chat."""
 
 import re
 import unicodedata
@@ -27,7 +27,7 @@ INVALID = re.compile(f"[{''.join(letters for letters, _ in HINTS)}]")
 
 
 def first_invalid(line: str) -> tuple[int, Problem | None]:
-    """Return the column and the problem of the first invalid character of a line, outside quotes and comments."""
+    """Return (column, problem) for the first invalid character of a line. Quotes and comments are skipped."""
     if fence := FENCE.match(line):
         what = "a Markdown fence is not part of the file"
         return fence.start(1) + 1, Problem((), what, "remove this line")
@@ -42,7 +42,7 @@ def first_invalid(line: str) -> tuple[int, Problem | None]:
 def invalid_characters(text: str, lines: Iterable[int]) -> list[tuple[Position, Problem]]:
     """Return a problem for each line of `text` that has an invalid character.
 
-    The result is empty unless at least one of these lines has its number in `lines`.
+    `lines` holds line numbers. If none of those lines has an invalid character, the result is empty.
     """
     problems = {
         number: (Position(number, column), problem)

@@ -87,8 +87,8 @@ class SecondSite(Model):
     """Makes a database the second site of another one. One site takes the writes, and the other follows it."""
 
     of: Name = Field(
-        description="Name of the first database. The second site has its engine, mode, ports, schemas and "
-        "accounts, and by default its server settings."
+        description="Name of the first database. The second site inherits that database's engine, mode, ports, "
+        "schemas and accounts, and by default also its server settings."
     )
     witness: NodeName | None = Field(
         default=None,

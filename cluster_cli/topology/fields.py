@@ -38,7 +38,7 @@ class TextFormat:
         what: The name of the format in messages, for example "a host name".
         rule: A description or an example of the format, for messages.
         longest: The maximum number of characters.
-        hide_value: Whether messages omit the value, because it may be a secret written in place of its name.
+        hide_value: Whether messages omit the value. A user might have entered a secret instead of its name.
         ranges: Whether the text can be written as a range such as `web[1:3]`, which is expanded before the check.
     """
 
@@ -130,7 +130,7 @@ def mebibytes(size: str) -> int:
 
 
 def duration_text(value: int) -> str:
-    """Return the shortest notation of a duration in milliseconds."""
+    """Return a number of milliseconds as text, such as "500ms" or "90s"."""
     seconds = timedelta(milliseconds=value).total_seconds()
     return f"{seconds:g}s" if seconds >= 1 else f"{value}ms"
 
@@ -189,7 +189,7 @@ class HostFormat(TextFormat):
     """The name of a machine (RFC 1123 section 2.1), as one label or with its domain, in lower case."""
 
     def check(self, value: str) -> str:
-        """Return the value. Raises ValueError with a message, and the nearest valid name if there is one."""
+        """Return the value. Raises ValueError with a message that suggests a similar valid name, if any."""
         if is_address(value):
             raise ValueError(f"{shown(value)} is an address, not a name (write node1: {{address: {value}}})")
         suggestion = value.lower().replace("_", "-").strip("-.")

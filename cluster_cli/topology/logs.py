@@ -26,11 +26,11 @@ class Endpoint(Model):
 
     elasticsearch: Url | None = Field(
         default=None,
-        description="URL of the Elasticsearch or OpenSearch server to which logs are forwarded, without `/_bulk`.",
+        description="URL of the Elasticsearch or OpenSearch server to which logs are forwarded. Omit `/_bulk`.",
     )
     loki: Url | None = Field(
         default=None,
-        description="URL of the Loki server to which logs are forwarded, without `/loki/api/v1/push`.",
+        description="URL of the Loki server to which logs are forwarded. Omit `/loki/api/v1/push`.",
     )
     index: Index | None = Field(
         default=None,

@@ -227,7 +227,7 @@ class Topology(Model):
     monitoring: Monitoring | None = Field(default=None, description="Metrics of all nodes, and alerts.")
     slo: Slo = Field(
         default_factory=Slo,
-        description="Service level objectives: how much clients may notice of a failure. `cluster drill` "
+        description="Service level objectives: limits on how much a failure affects clients. `cluster drill` "
         "checks them.",
     )
     firewall: Firewall = Field(

@@ -20,7 +20,7 @@ def domain(topology: Topology) -> str:
 
 @cached_per_topology
 def short_names(topology: Topology) -> Mapping[str, str]:
-    """Return the first label of each node name that has a domain, unless another node has the same first label."""
+    """Return the first label of each fully qualified node name. Labels that several nodes share are left out."""
     labels = Counter(node.partition(".")[0] for node in topology.nodes)
     first_labels = {node: node.partition(".")[0] for node in topology.nodes if "." in node}
     return {node: label for node, label in first_labels.items() if labels[label] == 1}
@@ -90,5 +90,5 @@ def group_name(topology: Topology, database: str) -> str:
 
 
 def domain_id(topology: Topology, database: str) -> int:
-    """Return the GTID domain of the writes that all nodes of a database share, at both of its sites."""
+    """Return the GTID domain of a database's replicated writes. It is the same on all nodes at both sites."""
     return zlib.crc32(group_name(topology, first_site(topology, database)).encode())

@@ -1,7 +1,7 @@
 """Separate networks, and the interfaces of existing machines.
 
-A separate network has one of three fixed names, which say what its traffic is. Variables of roles use the address
-of a node for that traffic (`traffic_addresses`), which is on the cluster's network if there is no separate one.
+A separate network has one of three fixed names, one for each kind of traffic. `traffic_addresses` returns each
+node's address for a kind of traffic. Without a separate network for it, the address is on the cluster's network.
 """
 
 from typing import Annotated, Literal
@@ -40,7 +40,7 @@ class Networks(Model):
         default=None, description="Network for clients: frontends, virtual IPs, and VRRP between load balancers."
     )
     storage: SeparateNetwork | None = Field(
-        default=None, description="Network for replication and storage traffic."
+        default=None, description="Network that is reserved for storage traffic. No service uses it yet."
     )
 
 

@@ -74,7 +74,7 @@ def playbook_files(topology: Topology, path: Path) -> Iterator[Path]:
 
 
 def used_files(playbook: Path, topology: Path) -> list[Path]:
-    """Return the playbook, the files next to it that Ansible finds by itself, and all files that those name.
+    """Return the playbook, the files next to it that Ansible finds by itself, and all files that they refer to.
 
     Roles and variables next to the topology file are included too.
     """
@@ -98,7 +98,7 @@ def files_in(folder: Path) -> Iterator[Path]:
 
 
 def named_files(file: Path, playbook_dir: Path) -> Iterator[Path]:
-    """Yield the existing files that a file names, relative to its directory or to that of the playbook."""
+    """Yield the files that `file` names by a relative path or with `{{ playbook_dir }}`, if they exist."""
     text = PLAYBOOK_DIR.sub(os.path.relpath(playbook_dir, file.parent), content(file).decode(errors="replace"))
     for name in set(NAMED.findall(text)):
         if not name.startswith(("/", "~")) and (named := file.parent / name).is_file():

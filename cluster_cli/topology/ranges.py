@@ -42,7 +42,7 @@ def add_to_address(address: str, number: int) -> str:
 
 
 def as_range(names: list[str]) -> list[str]:
-    """Return more than two names with consecutive numbers as one range, and other names unchanged."""
+    """Return the names as one range if there are three or more with consecutive numbers; otherwise unchanged."""
     numbers = [re.search(r"[0-9]+(?=[^0-9]*$)", name) for name in names]
     if len(names) < 3 or not all(numbers):
         return names

@@ -61,8 +61,8 @@ class Repository(Model):
     nodes: NodeList | None = Field(default=None, description="Nodes that use the repository. Default: all nodes.")
     pin: Pin | None = Field(
         default=None,
-        description="Packages to install from this repository. Default: every package of which it has the newest "
-        "version.",
+        description="Packages to install from this repository. Default: every package whose newest version is in "
+        "this repository.",
     )
 
     @property

@@ -1,4 +1,4 @@
-"""A rule for services of which a node can run only one, because they use the same ports and directories."""
+"""A rule that keeps services on separate nodes, because they would use the same ports and directories."""
 
 from collections.abc import Container, Iterator
 

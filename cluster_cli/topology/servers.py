@@ -66,7 +66,7 @@ class Check(Model):
     path: UrlPath | None = Field(
         default=None,
         description="URL path that an HTTP check requests. Default: `health_path` of the entry under `web` that "
-        "listens on that port, otherwise `/healthz`.",
+        "listens on the server's port, otherwise `/healthz`.",
     )
     host: HostName | None = Field(default=None, description="Host header of an HTTP check.")
     expect: Annotated[int, Field(ge=100, le=599, strict=True)] = Field(

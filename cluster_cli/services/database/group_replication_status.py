@@ -30,7 +30,7 @@ QUESTION = f'mysql --no-defaults --connect-timeout=3 -BN --raw -e "{" ".join(SQL
 
 
 def member(outcome: Outcome | None) -> dict[str, Any]:
-    """Return the state that a node reports. Members of the group are (uuid, state, role, address)."""
+    """Return the state that a node reports. Each `member` row of its answer has: uuid, state, role, address."""
     lines = outcome.stdout.splitlines() if outcome and outcome.rc == 0 else []
     rows = [line.split("\t", 1) for line in lines if "\t" in line]
     said = {row[0]: row[1] for row in rows}
@@ -69,7 +69,7 @@ def describe(
     """Return the state of the whole database. `chosen` is not used, because the group reports its primary."""
     good = [name for name, row in nodes.items() if takes_part(row)]
     primary = next((name for name in good if is_primary(nodes[name])), None)
-    # The group still counts a failed node for a few seconds, so the nodes that answer are counted too.
+    # The group still counts a failed node for a few seconds, so cap the votes at the number of nodes that answer.
     votes = min(member_count(nodes), sum(row["state"] is not None for row in nodes.values()))
     tolerated = max(0, votes - majority_of(votes))
     everything = union(GtidSet.parse(nodes[name]["has"]) for name in good)

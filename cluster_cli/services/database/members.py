@@ -11,7 +11,7 @@ INSTEAD = "first replace it with a spare node: cluster db replace {node}"
 
 
 def members(topology: Topology) -> Iterator[Members]:
-    """Yield the nodes with the data of each database, and its voters if a majority of them decides."""
+    """Yield the data nodes of each database. If the database needs a quorum, also yield its voters."""
     for name, database in topology.databases.items():
         yield Members(
             "database",
@@ -34,5 +34,5 @@ def holds_data(name: str, document: Document, node: str) -> bool:
 
 
 def votes(name: str, database: Database, document: Document, node: str) -> bool:
-    """Return whether a node votes. The server of a node with data must be up to date."""
+    """Return whether a node votes. A data node counts only if its server is up to date."""
     return holds_data(name, document, node) if node in database.nodes else answers(document, node)

@@ -1,4 +1,4 @@
-"""The state that a node of a database with a primary reports."""
+"""The state that a node reports, for databases in mode `replication`."""
 
 import json
 from collections.abc import Iterable, Mapping, Sequence
@@ -31,7 +31,7 @@ class NodeState:
         clients: The number of replicas that acknowledge its writes.
         stalled: The number of client sessions that wait for an acknowledgement.
         stalled_seconds: How long the oldest of these sessions has waited.
-        follows: The name of the node that it replicates from, or the address if that is not a known node.
+        follows: The name of the node that it replicates from, or the source's address if it is no known node.
         io: The state of the replication thread that receives changes; "Yes" if it runs.
         sql: The state of the replication thread that applies changes; "Yes" if it runs.
         errno: The number of the last replication error.
@@ -116,7 +116,7 @@ class NodeState:
 
     @property
     def diverged(self) -> bool:
-        """Return whether the source refused to replicate from this node's position."""
+        """Return whether the source refused to send changes starting at this node's position."""
         return self.errno in (DIVERGED, MYSQL_DIVERGED)
 
     @property

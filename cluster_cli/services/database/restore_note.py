@@ -72,7 +72,7 @@ def read(document: Mapping[str, Any] | None) -> Note | None:
 
 
 def parse_answer(text: str) -> Note | None:
-    """Return the note in the output of QUESTION, which may have other lines."""
+    """Return the note in the output of QUESTION. Other lines of the output are ignored."""
     line = next((each for each in text.splitlines() if each.startswith("restore {")), "")
     try:
         return read(json.loads(line.removeprefix("restore "))) if line else None
@@ -89,7 +89,7 @@ def told(notes: Iterable[Note]) -> Note | None:
 
 
 def next_command(database: str, phase: str, node: str) -> str:
-    """Return the command that continues an interrupted restore of `node`, or of the database if it is empty."""
+    """Return the command that continues an interrupted restore of `node`; of the database if `node` is empty."""
     command = f"cluster restore {shlex.quote(database)}"
     if node:
         command += f" --node {shlex.quote(node)}"

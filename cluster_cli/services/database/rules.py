@@ -22,7 +22,7 @@ def the_engine_has_the_mode(topology: Topology) -> Iterator[Problem]:
 
 
 def nodes_form_a_majority(topology: Topology) -> Iterator[Problem]:
-    """Report groups without an odd number of at least three votes, and a primary without a replica."""
+    """Report groups that have an even number of votes or fewer than three, and a primary without a replica."""
     for name, database in topology.databases.items():
         path: FieldPath = ("databases", name, "nodes")
         count, votes = len(set(database.nodes)), len(set(database.voters))
@@ -45,7 +45,7 @@ def nodes_form_a_majority(topology: Topology) -> Iterator[Problem]:
 
 
 def the_arbiter_is_another_node(topology: Topology) -> Iterator[Problem]:
-    """Report arbiters that hold data, or whose database is not in mode galera."""
+    """Report arbiters that hold data, and arbiters of databases that are not in mode galera."""
     for name, database in topology.databases.items():
         path: FieldPath = ("databases", name, "arbiter")
         if database.arbiter is None:

@@ -11,14 +11,14 @@ from cluster_cli.topology.site_pairs import pairs
 
 
 def applications(topology: Topology) -> Iterator[str]:
-    """Yield the names of the passwords of applications."""
+    """Yield the secret names of the passwords of application accounts."""
     for name, database in topology.databases.items():
         if not database.second_site:
             yield from (database_account(name, account) for account in database.accounts)
 
 
 def followers(topology: Topology) -> Iterator[str]:
-    """Yield the names of the passwords for replication."""
+    """Yield the secret names of the passwords of replication accounts."""
     for name, database in topology.databases.items():
         if not database.second_site and (database.mode != "galera" or database.standby or name in pairs(topology)):
             yield database_account(name, REPLICATION_ACCOUNT)

@@ -9,8 +9,8 @@ from cluster_cli.topology.databases import Database
 ZONE = "default_time_zone"
 ZONES = "tzdata"  # the package with time zones
 OFFSET = re.compile(r"system|[+-]\d{1,2}:\d{2}", re.IGNORECASE)
-# Variables whose values are YES and NO. All other switches must be ON or OFF, because the server reads `yes` as
-# OFF for them.
+# Variables whose values are YES and NO. All other boolean variables need ON or OFF, because the server would read
+# `yes` as OFF.
 YES_NO = {"updatable_views_with_limit", "secure_timestamp", "slave_run_triggers_for_rbr"}
 WORDS = {"yes": "ON", "no": "OFF"}
 
@@ -39,8 +39,8 @@ def named_zone(database: Database) -> str:
 def server_options(database: Database) -> dict[str, Any]:
     """Return the role variables for the options of the server.
 
-    A named time zone is returned separately from the settings, because a server that has no time zone tables yet
-    would not start with it.
+    A named time zone is returned separately from the settings, because a server cannot start with a named zone
+    until its time zone tables are loaded.
     """
     zone = named_zone(database)
     settings = {name: written(name, value) for name, value in database.settings.items()}

@@ -53,7 +53,7 @@ def time_zones_exist(topology: Topology) -> Iterator[Problem]:
 
 
 def may_exist(zone: str) -> bool:
-    """Return whether a time zone may exist. If the control machine knows no zones, any valid name is accepted."""
+    """Return whether a time zone is known. If the control machine knows no zones, any valid name is accepted."""
     return bool(re.fullmatch(ZONE_NAME, zone)) and (is_known_zone(zone) or not is_known_zone("UTC"))
 
 

@@ -92,13 +92,16 @@ def described(
     }
     row["spares"] = list(database.spares)
     row |= mode.describe(database, nodes, chosen)
-    if pair_of(topology, name):  # one of the two sites is always read-only; the service `sites` checks which
+    if pair_of(topology, name):  # one of the two sites is always read-only; service `sites` checks which one
         row["read_only_site"] = has_quorum(row) and not row["writable"]
     return row
 
 
 def has_quorum(row: Mapping[str, Any]) -> bool:
-    """Return whether enough nodes work for writes: a majority, or a primary that only its site keeps read-only."""
+    """Return whether enough nodes work to take writes.
+
+    That needs a majority or, in mode `replication`, a primary that would take writes if its site were active.
+    """
     if row["quorum"]:
         return bool(row["quorum"]["has"])
     return bool(row["primary"] and row["nodes"][row["primary"]]["site_primary"] and not row["writers"])
@@ -110,7 +113,7 @@ def is_working(row: Mapping[str, Any]) -> bool:
 
 
 def restore(found: Mapping[str, Outcome]) -> dict[str, str] | None:
-    """Return the restore of a database that is not confirmed yet; None if there is none.
+    """Return the unconfirmed restore of a database; None if there is none.
 
     In the result, `node` is the restored node, or empty for the whole database. `told` is a sentence about the
     state and the next step.
@@ -163,7 +166,7 @@ def problems_of_all(name: str, row: Mapping[str, Any], *, unreachable: bool) -> 
 def problems_of_nodes(
     name: str, database: Database, row: Mapping[str, Any], reachable: Mapping[str, bool]
 ) -> Iterator[StatusProblem]:
-    """Yield the problems of a database's reachable nodes and standbys, and those that its mode reports."""
+    """Yield the problems of a database's reachable nodes and standbys, and mode-specific database problems."""
     for node in row["no_room"]:
         text = f"{node}: its disk is full, so its server of {name} was stopped; it starts when there is space"
         yield StatusProblem(text, f"cluster exec -n {node} 'df -h'")

@@ -19,7 +19,7 @@ Rule = dict[str, Any]
 
 
 def firewall_vars(cluster: Cluster, name: str) -> dict[str, Any]:
-    """Return the rules of a node. They are also set if the firewall is disabled, so that the role removes it."""
+    """Return a node's firewall variables, even if the firewall is disabled: the role then removes the firewall."""
     topology = cluster.topology
     enabled = topology.firewall.enabled
     return {
@@ -62,7 +62,7 @@ def is_ipv6(text: str) -> bool:
 
 
 def counter_name(address: str) -> str:
-    """Return an address as a part of the name of a counter in nft, which cannot have colons."""
+    """Return an address for use in the name of an nft counter. Such a name cannot contain colons."""
     return address.replace(":", "_")
 
 

@@ -59,7 +59,7 @@ def backends_have_weight(topology: Topology) -> Iterator[Problem]:
 
 
 def verified_servers_have_a_name(topology: Topology) -> Iterator[Problem]:
-    """Report verified TLS to servers without a `name`. Any certificate of the authority would be accepted."""
+    """Report backends with `tls.verify` but no `tls.name`. They would accept any certificate of the authority."""
     for path, _, backend in backends(topology):
         if backend.tls and backend.tls.verify and not backend.tls.name:
             what = "the certificates of the servers cannot be verified without a name"

@@ -63,15 +63,15 @@ def tls_vars(tls: ServerTls, access: Access) -> dict[str, Any]:
 
 
 def file_path(access: Access, name: str | None) -> str:
-    """Return the path on the control machine of a file in the topology; empty if there is none."""
+    """Return the control machine's path to a file that the topology names; empty if `name` is not set."""
     return str(resolve_path(Path(access.topology), name)) if name else ""
 
 
 def check_type(topology: Topology, engine: str, backend: Backend) -> str:
     """Return the type of the health check.
 
-    nginx has no active checks, so `cluster status` and the monitoring check its servers instead. They use TCP if
-    the cluster does not manage the web service, because they do not know its health page then.
+    nginx has no active checks, so `cluster status` and the monitoring check its servers instead. If the cluster
+    does not manage the web service, its health page is unknown, so these checks use TCP.
     """
     kind = backend.check_type
     return "tcp" if engine == "nginx" and kind == "http" and not managed_health_path(topology, backend) else kind

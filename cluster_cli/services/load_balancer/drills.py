@@ -15,7 +15,7 @@ UNNOTICED = "keepalived checks the load balancer on the node itself, so the virt
 
 
 def drills(topology: Topology) -> Iterator[DrillTarget]:
-    """Yield each load balancer and its virtual IPs. It survives a failure if another node can take over."""
+    """Yield each load balancer and its virtual IPs. A target survives a failure if another node can take over."""
     for group in balancers(topology):
         name, balancer = group.name, topology.load_balancers[group.name]
         yield DrillTarget(
@@ -52,4 +52,4 @@ def needs_force(balancer: LoadBalancer) -> str:
     """Return why clients would notice a failure for as long as it lasts; empty if another node takes over."""
     if len(balancer.nodes) == 1:
         return "it has only one node"
-    return "" if balancer.virtual_ips else "it has no virtual IP, which another node could take over"
+    return "" if balancer.virtual_ips else "it has no virtual IP that another node could take over"

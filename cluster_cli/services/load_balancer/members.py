@@ -36,7 +36,7 @@ def balancers(topology: Topology) -> Iterator[Members]:
 
 
 def servers(topology: Topology, name: str, balancer: LoadBalancer) -> Iterator[Members]:
-    """Yield the servers of each backend as a group of nodes, and of addresses outside the cluster.
+    """Yield one group for each backend. Its members are nodes, or addresses outside the cluster.
 
     For a backend with `one_at_a_time`, the service behind it declares how many servers must work.
     """

@@ -13,7 +13,7 @@ MINUTE = 60_000  # milliseconds
 
 
 def frontends_have_backends(topology: Topology) -> Iterator[Problem]:
-    """Report backends of frontends and routes that do not exist, or have another mode."""
+    """Report frontends and routes whose backend does not exist, or has a different mode than the frontend."""
     for path, balancer, frontend in frontends(topology):
         named: list[tuple[FieldPath, str | None]] = [(path, frontend.backend)]
         named += [((*path, "routes", i), route.backend) for i, route in enumerate(frontend.routes)]
@@ -32,7 +32,8 @@ def frontends_have_backends(topology: Topology) -> Iterator[Problem]:
 def backends_are_used(topology: Topology) -> Iterator[Problem]:
     """Report backends that no frontend uses.
 
-    Nothing is reported if a frontend has a missing or unknown backend, because it may be meant to use one of them.
+    Nothing is reported if a frontend has a missing or unknown backend, because an unused backend might be the one
+    that the user meant.
     """
     for name, balancer in topology.load_balancers.items():
         used = {each for frontend in balancer.frontends.values() for each in backend_names(frontend)}
@@ -53,7 +54,7 @@ def backend_names(frontend: Frontend) -> list[str | None]:
 
 
 def routes_are_distinct(topology: Topology) -> Iterator[Problem]:
-    """Report routes without hosts and paths, and routes with the same host and path as another route."""
+    """Report routes with neither hosts nor paths, and routes with the same host and path as another route."""
     for path, _, frontend in frontends(topology):
         seen: dict[tuple[str, str], int] = {}
         for i, route in enumerate(frontend.routes):

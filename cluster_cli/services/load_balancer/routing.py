@@ -57,7 +57,7 @@ def covering(name: str, known: Iterable[str]) -> list[str]:
 
 
 def paths(name: str, known: Mapping[str, Mapping[str, str]]) -> Paths:
-    """Return the paths for a host. Paths of less specific hosts are included, unless its own paths cover them."""
+    """Return the paths for a host. It inherits the paths of less specific hosts, unless its own cover them."""
     found: dict[str, str] = {}
     for host in covering(name, known):
         new = {path: to for path, to in known[host].items() if not any(is_below(path, each) for each in found)}

@@ -10,7 +10,7 @@ HTTP_CHECK = ("path", "host", "expect")
 
 
 def virtual_ips_have_two_nodes(topology: Topology) -> Iterator[Problem]:
-    """Report virtual IPs without a second node that can take them over."""
+    """Report virtual IPs that no second node can take over."""
     for name, balancer in topology.load_balancers.items():
         if balancer.virtual_ips and len(set(balancer.nodes)) < 2:
             what = "a virtual IP needs at least two nodes, so that another one can take it over"
@@ -19,7 +19,7 @@ def virtual_ips_have_two_nodes(topology: Topology) -> Iterator[Problem]:
 
 
 def virtual_ips_have_a_holder(topology: Topology) -> Iterator[Problem]:
-    """Report load balancers with virtual IPs whose nodes are all drained."""
+    """Report load balancers that have virtual IPs, but only drained nodes."""
     for name, balancer in topology.load_balancers.items():
         known = [node for node in balancer.nodes if node in topology.nodes]
         if balancer.virtual_ips and known and all(topology.nodes[node].drained for node in known):
@@ -42,17 +42,17 @@ def preferred_nodes_need_preempt(topology: Topology) -> Iterator[Problem]:
 
 
 def load_balancers_have_frontends(topology: Topology) -> Iterator[Problem]:
-    """Report load balancers without frontends, unless they have `config`, whose lines can define frontends."""
+    """Report load balancers with neither frontends nor `config`. Lines in `config` can define frontends."""
     for name, balancer in topology.load_balancers.items():
         if not balancer.frontends and not balancer.config:
-            # The message names the sections on purpose. If one of these sections is invalid, that suppresses this
-            # problem (see `Salvage.trusts`).
+            # The message names the sections on purpose: a problem is suppressed if its message names a section
+            # that is invalid (see `Salvage.trusts`).
             what = "has no frontends, and no databases, caches or shares use it"
             yield Problem(("load_balancers", name), what, "add `frontends: {web: {bind: 80, backend: web}}`")
 
 
 def one_at_a_time_is_for_connections(topology: Topology) -> Iterator[Problem]:
-    """Report one_at_a_time without haproxy or mode tcp, and with sticky sessions."""
+    """Report backends with `one_at_a_time` that do not use haproxy in mode tcp, or that have sticky sessions."""
     for path, balancer, backend in backends(topology):
         if backend.one_at_a_time and (balancer.engine != "haproxy" or backend.mode != "tcp"):
             what = f"one_at_a_time is not supported by engine {balancer.engine} in mode {backend.mode}"
@@ -91,7 +91,7 @@ def tcp_has_no_http_features(topology: Topology) -> Iterator[Problem]:
 
 
 def check_settings_have_an_effect(topology: Topology) -> Iterator[Problem]:
-    """Report settings of HTTP checks for other checks, and for nginx."""
+    """Report HTTP check settings that have no effect, because the check is not HTTP or the engine is nginx."""
     for path, balancer, backend in backends(topology):
         kind = backend.check_type
         for field in HTTP_CHECK:

@@ -25,7 +25,7 @@ CHECKS = {"haproxy": ("haproxy", "-c", "-q", "-f", "/etc/haproxy/haproxy.cfg"), 
 
 
 def on_node(cluster: Cluster, node: str) -> Iterator[Role]:
-    """Yield the role for the nodes of load balancers. It has the name of the engine."""
+    """Yield the role for the nodes of load balancers. The role is named after the engine."""
     for engine, found in balancer_vars(cluster.topology, node, cluster.access).items():
         variables = {**found, **haproxy_metrics_vars(cluster.topology, node)}
         yield Role(engine, variables, PACKAGES[engine], (engine,))

@@ -36,7 +36,7 @@ print(json.dumps({s["key"]: up(s) for s in json.loads(sys.argv[1])}))
 
 
 def probes(host_vars: Mapping[str, Any]) -> str:
-    """Return the servers that an nginx node checks, as JSON, because nginx does not report their state."""
+    """Return the servers for PROBE as JSON. nginx does not report their state, so its node must check them."""
     return json.dumps(
         [
             {

@@ -12,7 +12,7 @@ ACME_PORT = 80  # port of HTTP-01 challenges (RFC 8555 section 8.3)
 
 
 def frontends_answer(topology: Topology) -> Iterator[Problem]:
-    """Report frontends without a backend or a redirect, or with both."""
+    """Report frontends that do not have exactly one of `backend` and `redirect`."""
     for path, _, frontend in frontends(topology):
         if frontend.backend is None and frontend.redirect is None:
             yield Problem(path, "has no backend", "add `backend`, or `redirect` to a frontend with tls")
@@ -39,7 +39,7 @@ def redirects_lead_to_tls(topology: Topology) -> Iterator[Problem]:
 
 
 def certificate_files_are_complete(topology: Topology) -> Iterator[Problem]:
-    """Report a certificate from a file without its key, or together with ACME."""
+    """Report certificates that set only one of `certificate` and `key`, or that set both and also `acme`."""
     for path, _, _, each in server_certificates(topology):
         given = (each.certificate, each.key)
         if bool(given[0]) != bool(given[1]):
@@ -93,7 +93,7 @@ def names_are_unique(topology: Topology) -> Iterator[Problem]:
 
 
 def additional_certificates_have_names(topology: Topology) -> Iterator[Problem]:
-    """Report additional certificates without `names`. Clients get such a certificate only by its names."""
+    """Report additional certificates without `names`. Such a certificate is selected only by its names."""
     for path, number, _, certificate in server_certificates(topology):
         engine = topology.load_balancers[str(path[1])].engine
         if number and not certificate.names and (engine == "nginx" or not certificate.certificate):

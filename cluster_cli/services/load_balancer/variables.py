@@ -59,7 +59,7 @@ def peers_vars(topology: Topology, name: str, balancer: str, known: Mapping[str,
 
 
 def passwords_vars(topology: Topology, balancer: str) -> dict[str, Any]:
-    """Return the passwords for the health checks of caches; empty if the load balancer has none."""
+    """Return the passwords for the health checks of caches; empty if no cache uses the load balancer."""
     behind = [name for name, cache in topology.caches.items() if balancer in cache.balancers]
     rows = [{"name": name, "secret": cache_account(name, WATCHER)} for name in behind]
     return {"haproxy_passwords": rows} if rows else {}

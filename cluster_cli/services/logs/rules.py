@@ -15,7 +15,7 @@ LOGIN_FIELDS = ("password", "api_key", "token")
 
 
 def an_endpoint_is_of_one_kind(topology: Topology) -> Iterator[Problem]:
-    """Report endpoints that are not either Elasticsearch or Loki."""
+    """Report endpoints that do not set exactly one of `elasticsearch` and `loki`."""
     for path, endpoint in endpoints(topology):
         if (endpoint.elasticsearch is None) == (endpoint.loki is None):
             what = "is neither elasticsearch nor loki" if endpoint.loki is None else "is elasticsearch and loki"
@@ -45,7 +45,7 @@ def has_host_and_port(url: SplitResult) -> bool:
     """Return whether a URL has a host and a valid port."""
     try:
         return bool(url.hostname) and url.port != 0
-    except ValueError:  # it is not a number, or too high
+    except ValueError:  # the port is not a number, or is too high
         return False
 
 

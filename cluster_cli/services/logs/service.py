@@ -21,7 +21,7 @@ STORE, CONFIGURATION = "/var/log/cluster", "/etc/cluster/logs/receiver.conf"
 
 
 def on_node(cluster: Cluster, node: str) -> Iterator[Role]:
-    """Yield the role for every node. Receivers keep the logs, and may forward them."""
+    """Yield the role for every node. Receivers keep the logs, and forward them if `logs.ship` is set."""
     if variables := logs_vars(cluster, node):
         wanted = {SENDER: True, RECEIVER: variables["logs_receives"], SHIPPER: variables["logs_ship"]}
         units = tuple(unit for unit, runs in wanted.items() if runs)
@@ -51,7 +51,7 @@ def first_sender(topology: Topology) -> str:
 
 
 def drills(topology: Topology) -> Iterator[DrillTarget]:
-    """Yield the receivers, and the sender on the node on which the test client writes its records."""
+    """Yield the receivers and one sender. The test client writes its records on this sender's node."""
     for receivers in members(topology):
         yield DrillTarget(
             "logs/receivers",

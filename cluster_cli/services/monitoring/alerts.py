@@ -18,7 +18,7 @@ from cluster_cli.topology.fields import SECOND
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.monitoring import Monitoring
 
-# Number of scrape intervals without new metrics of a node's services, after which these metrics count as outdated.
+# The metrics of a node's services count as outdated after this many scrape intervals without an update.
 INTERVALS_UNTIL_OLD = 4
 DAY = 86400
 GRAFANA = "grafana-server"  # this unit has its own, less severe alert, because no other service depends on it

@@ -22,7 +22,7 @@ QUICK = 6  # divides the forecast time for connections and sessions, which chang
 # minimum.
 HALF, NEW_LOW = 50, 0.9
 WEEK, ENOUGH = 7, 6  # previous days to compare, and how many of them must have data
-UNUSUAL = 4  # distance from the mean, in standard deviations, from which a value is unusual
+UNUSUAL = 4  # a value is unusual if it is more than this many standard deviations from the mean
 LEAST_SPREAD = 0.1  # minimum deviation relative to the mean, for days that are nearly equal
 TWICE = 2
 LEAST_REQUESTS = 1  # requests per second; lower rates vary too much to be compared
@@ -31,7 +31,7 @@ TENTH = 10  # values below a tenth of the limit are ignored
 
 
 def runs_out(left: str, total: str, seconds: int, *, step: int = 0) -> str:
-    """Return PromQL for resources that run out within `seconds`, by their trend over a quarter of that time."""
+    """Return PromQL for resources that will run out within `seconds`, judged by the last `seconds` / PAST."""
     past, before = seconds // PAST, max(seconds, DAY)
     span = f"[{past}s:{step}s]" if step else f"[{past}s]"
     lowest = f"min_over_time({left}[{before}s:{10 * MINUTE}s] offset {past}s)"

@@ -46,7 +46,7 @@ def grafana_vars(topology: Topology, access: Access, node: str) -> Vars:
 
 
 def sources(topology: Topology, node: str) -> list[Vars]:
-    """Return the Prometheus servers. The first is the default: the local one, if the node has one."""
+    """Return the Prometheus servers. The first is the default: the node's own server, if it runs one."""
     address_of = traffic_addresses(topology, "management")
     monitoring_nodes = topology.monitoring.nodes if topology.monitoring else ()
     return [

@@ -139,7 +139,7 @@ def backends(name: str, balancer: LoadBalancer) -> Iterator[Problem]:
 
 
 def refused_servers(topology: Topology) -> Iterator[str]:
-    """Yield PromQL for servers that get no connections because they are down, and not in reserve."""
+    """Yield PromQL for servers that get no connections because they are down. Servers in reserve are left out."""
     for balancer in topology.load_balancers.values():
         if shared := [key for key, each in balancer.backends.items() if not each.one_at_a_time]:
             yield f"({up(balancer, shared)} == 0)"

@@ -1,4 +1,4 @@
-"""Commands that query the programs of a monitoring node on the node itself."""
+"""Commands that run on a monitoring node and query its programs, such as Alertmanager."""
 
 import shlex
 from collections.abc import Sequence

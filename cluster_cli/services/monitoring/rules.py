@@ -15,7 +15,7 @@ def receivers(topology: Topology) -> Iterator[tuple[FieldPath, Receiver]]:
 
 
 def receivers_have_one_kind(topology: Topology) -> Iterator[Problem]:
-    """Report receivers that are not either a webhook or a mailbox."""
+    """Report receivers that do not set exactly one of `webhook` and `email`."""
     for path, receiver in receivers(topology):
         if (receiver.webhook is None) == (receiver.email is None):
             what = "is a webhook and a mailbox" if receiver.webhook else "is neither a webhook nor a mailbox"
@@ -32,7 +32,7 @@ def webhooks_have_one_url(topology: Topology) -> Iterator[Problem]:
 
 
 def mailbox_logins_are_safe(topology: Topology) -> Iterator[Problem]:
-    """Report mailboxes with an incomplete login, or with a password without TLS."""
+    """Report mailboxes that have an incomplete login, or that would send a password without TLS."""
     for path, receiver in receivers(topology):
         email = receiver.email
         if email and (email.user is None) != (email.password is None):

@@ -54,7 +54,7 @@ def metrics(topology: Topology) -> Iterator[Target]:
 
 
 def members(topology: Topology) -> Iterator[Members]:
-    """Yield the monitoring node if there is only one, because only then would its metrics be lost with it."""
+    """Yield the monitoring node if there is only one, because losing that node would lose all metrics."""
     if topology.monitoring and len(topology.monitoring.nodes) == 1:
         (node,) = topology.monitoring.nodes
         yield Members("monitoring", "node", (node,), needed=0, lost={node: "the metrics of all nodes"})

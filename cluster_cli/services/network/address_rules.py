@@ -64,7 +64,7 @@ def free_range(topology: Topology, subnet: IPNetwork) -> str:
 
 
 def addresses_are_inside(topology: Topology) -> Iterator[Problem]:
-    """Report addresses of lab nodes outside the subnet, and invalid addresses of existing machines."""
+    """Report lab node addresses that are outside the subnet, and invalid addresses of real machines."""
     subnet = cluster_subnet(topology)
     for name, node in topology.nodes.items():
         path = ("nodes", name, "address")

@@ -19,7 +19,7 @@ def every_interface(topology: Topology) -> Interfaces:
 
 
 def lab_nodes_have_no_interfaces(topology: Topology) -> Iterator[Problem]:
-    """Report interfaces of lab nodes, which the container engine creates."""
+    """Report interface settings on lab nodes. In a lab, the container engine creates the interfaces."""
     for name, node in topology.nodes.items() if topology.is_lab else ():
         for field in ("interfaces", "routes", "take_over"):
             if getattr(node, field):
@@ -120,7 +120,7 @@ def further_addresses_are_free(topology: Topology) -> Iterator[Problem]:
 
 
 def routes_lead_over_an_interface(topology: Topology) -> Iterator[Problem]:
-    """Report routes whose router is not in a network of the node, unless it uses DHCP."""
+    """Report duplicate routes and, on nodes without DHCP, routes whose router is outside the node's networks."""
     for name, node in topology.nodes.items() if not topology.is_lab else ():
         reachable = dict.fromkeys(address.network for address in configured_addresses(topology, name))
         uses_dhcp = any(interface.dhcp for interface in node.interfaces.values())

@@ -9,7 +9,7 @@ from cluster_cli.topology.shares import NFS_PORT, Share
 
 NAME = "nfs"  # name of the frontend and of the backend
 ZERO = "00000000"
-# A call of the empty procedure of NFS version 4, and its answer (RFC 5531 section 9), as hexadecimal numbers.
+# A call of the NULL procedure of NFS version 4, and its answer (RFC 5531 section 9), as hexadecimal numbers.
 CALL = "80000028" + "00000001" + ZERO + "00000002" + "000186a3" + "00000004" + 5 * ZERO
 ANSWER = "80000018" + "00000001" + "00000001" + 4 * ZERO
 CHECK = f"""\

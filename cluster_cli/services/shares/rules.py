@@ -19,7 +19,7 @@ CROWDED = {PurePosixPath(path) for path in ("/home", "/media", "/mnt", "/opt", "
 
 
 def copies_form_a_majority(topology: Topology) -> Iterator[Problem]:
-    """Report shares that do not have three copies, or two and an arbiter."""
+    """Report shares that have neither three copies, nor two copies and an arbiter."""
     for name, share in topology.shares.items():
         number = len(set(share.nodes))
         if share.arbiter in share.nodes:

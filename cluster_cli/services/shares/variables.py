@@ -28,7 +28,7 @@ def connected_nodes(topology: Topology) -> tuple[str, ...]:
 
 
 def mounts(topology: Topology, node: str) -> dict[str, tuple[str, Share]]:
-    """Return the mount point and the share for each name of a share that a node mounts."""
+    """Return (mount point, share) for each share that a node mounts, by the share's name."""
     return {
         name: (share.mount.path, share)
         for name, share in topology.shares.items()
@@ -74,7 +74,7 @@ def volume(topology: Topology, address_of: Mapping[str, str], name: str, share: 
 
 
 def common_name(topology: Topology, node: str) -> str:
-    """Return the common name of a node's certificate: the first of its names, with at most 64 characters."""
+    """Return the common name of a node's certificate: its alphabetically first name, cut to 64 characters."""
     return min(host_names(topology, node))[:64]
 
 

@@ -1,4 +1,4 @@
-"""Refuse to make a database with data of its own the second site of another one."""
+"""Refuse to use a database as a second site if it already has data of its own."""
 
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.contract.precheck import Accepted, Answers, Precheck
@@ -7,7 +7,7 @@ from cluster_cli.topology.site_pairs import pairs
 
 
 def refuse_own_data(topology: Topology, answers: Answers, _accepted: Accepted) -> None:
-    """Raise ClusterError if a new second site has tables. Its clients would be sent to the first site."""
+    """Raise ClusterError if a new second site has tables, because its clients would be sent to the first site."""
     for pair in pairs(topology).values():
         for node in topology.databases[pair.second].nodes:
             if (answer := answers.get(node)) and answer["schemas"] and not answer["paired"]:

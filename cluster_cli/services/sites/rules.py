@@ -8,7 +8,7 @@ from cluster_cli.topology.site_pairs import SHARED_FIELDS, balancers_of, linked_
 
 
 def first_sites_exist(topology: Topology) -> Iterator[Problem]:
-    """Report second sites of unknown databases, of other second sites, and of databases that already have one."""
+    """Report a `second_site.of` that is unknown, is a second site itself, or already has a second site."""
     for name, database in topology.databases.items():
         if database.second_site is None:
             continue
@@ -24,7 +24,7 @@ def first_sites_exist(topology: Topology) -> Iterator[Problem]:
 
 
 def both_sites_are_alike(topology: Topology) -> Iterator[Problem]:
-    """Report fields in which the sites must not differ, and a load balancer for only one of them."""
+    """Report pairs whose sites differ in one of SHARED_FIELDS, or in which only one site has a load balancer."""
     for pair in pairs(topology).values():
         first, second = (topology.databases[site] for site in pair.sites)
         for field in SHARED_FIELDS:

@@ -60,10 +60,10 @@ def problems(topology: Topology, document: Mapping[str, Any]) -> Iterator[Status
 
 
 def problems_of_writes(name: str, row: Row, *, fenced: bool) -> Iterator[StatusProblem]:
-    """Yield a problem unless exactly the active site takes writes.
+    """Yield a problem unless the active site is the only site that takes writes.
 
-    A fence is reported with its database. So is a site that is down although its nodes answer, because it can be
-    started again without a loss.
+    Two cases are left to the status of the database: a fence, and a site that is down although its nodes answer.
+    Such a site needs no promotion, because it can be started again without data loss.
     """
     active, passive = row["active"], row["passive"]
     if passive in row["writable"] and not row["moving"]:

@@ -9,7 +9,7 @@ from cluster_cli.topology.web import Web
 
 
 def members(topology: Topology) -> Iterator[Members]:
-    """Yield the nodes of each group. The backends of load balancers declare how many must work."""
+    """Yield the nodes of each group. The number of nodes that must work is declared by the backends."""
     for name, web in topology.web.items():
         what = f"web server {name} on {{}} is interrupted: no load balancer is in front of it"
         noticed = {node: what.format(node) for node in unbalanced(topology, web)}

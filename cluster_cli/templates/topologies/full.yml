@@ -84,7 +84,7 @@ system:
 
 time:
   servers: [lb1, lb2] # nodes that serve time to the others
-  # upstream: [ntp1.example.com, ntp2.example.com] # their time sources; without any, they only agree with each other
+  # upstream: [ntp1.example.com, ntp2.example.com] # external time sources; without any, all clocks drift together
 
 load_balancers:
   edge:
@@ -176,7 +176,7 @@ load_balancers:
       #   one_at_a_time: true # one server gets all connections while it is up; only for haproxy in mode tcp
     stats: # the load balancer's statistics page and metrics, on each node's own address
       port: 8404
-      # allow: [10.0.0.0/24, 10.8.0.0/16] # who may read the statistics; default: the nodes; operators always may
+      # allow: [10.0.0.0/24, 10.8.0.0/16] # who besides operators can read the statistics; default: the nodes
     max_connections: 4000 # per node
     client_timeout: 30s
     # config: | # your own sections of haproxy.cfg
@@ -252,7 +252,7 @@ coordination: # small stores for locks, leader elections and configuration
     quota: 2g # the size limit of the data, beyond which writes fail; for ZooKeeper, use `memory: 512m` instead
     backup: true # backup nodes keep snapshots, and test them
 
-backup: # backups of files and of all databases; those of databases are tested by restoring them
+backup: # backups of files and of all databases; database backups are tested by restoring them
   nodes: [web2] # the nodes that pull and store the backups; each has its own complete repository
   store: {path: /srv/cluster-backup} # a directory or mount point on each backup node
   # stores: # overrides `store` for single backup nodes, by name
@@ -327,7 +327,7 @@ firewall: # every node drops all traffic that this file does not allow
   rollback: 30s # new rules are rolled back after this time, unless the control machine can still connect
 
 certificates:
-  life: 90d # the lifetime of certificates; they are renewed in its last third
+  life: 90d # the lifetime of certificates; a certificate is renewed when a third of its lifetime is left
   # acme: # an ACME service (RFC 8555), for frontends with `acme: true`
   #   directory: https://acme.example.com/directory
   #   email: ops@example.com

@@ -3,7 +3,7 @@
 from cluster_cli.services.monitoring.dashboards.panel import DATABASE, YES_NO, Dashboard, Panel, Query, Row, query
 
 OF = '{database=~"$database"}'
-# The exporter's metrics have no label for the database: join them, and keep only the selected databases.
+# The exporter's metrics have no label `database`. This join adds it, and keeps only the selected databases.
 IN = (
     "* on (instance) group_left (database) max by (instance, database) (cluster_database_writable"
     + OF

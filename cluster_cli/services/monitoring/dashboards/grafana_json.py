@@ -5,7 +5,7 @@ from typing import Any
 
 from cluster_cli.services.monitoring.dashboards.panel import WIDTH, Dashboard, Panel, Row, Variable
 
-SCHEMA = 39  # of Grafana 10.4; newer versions convert it
+SCHEMA = 39  # the schema version of Grafana 10.4; newer versions convert the dashboard
 TAG = "cluster"  # all dashboards have this tag, and link to each other by it
 SOURCE = {"type": "prometheus", "uid": "${datasource}"}
 KINDS = {"graph": "timeseries", "number": "stat", "table": "table", "states": "state-timeline"}
@@ -35,7 +35,7 @@ def to_json(dashboard: Dashboard) -> Json:
 
 
 def links() -> Json:
-    """Return the menu with the other dashboards, which keeps the time range and the variables."""
+    """Return the menu of the other dashboards. Its links keep the time range and the variables."""
     return {
         "title": "Dashboards",
         "type": "dashboards",

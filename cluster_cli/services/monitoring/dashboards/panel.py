@@ -51,7 +51,7 @@ class Panel:
         highest: The upper end of the scale; None to let Grafana choose it.
         stacked: Whether the series of a graph are stacked.
         needs: The part that a cluster must have for the metrics of the panel to exist.
-        may_be_empty: Why the panel can be empty in a healthy cluster. Without a reason, it must have data.
+        may_be_empty: Why the panel can be empty in a healthy cluster. If not set, the panel must have data.
     """
 
     title: str
