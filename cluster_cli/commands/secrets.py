@@ -20,10 +20,10 @@ from cluster_cli.commands.options import (
 @output_option
 @click.pass_context
 def command(context: click.Context, cluster: str | None, output: str) -> None:
-    """List, show and change the cluster's passwords and keys. Without a subcommand, list them without values.
+    """List, show and change the cluster's passwords and keys. By default, list them but not their values.
 
     `cluster up` creates missing secrets. They are stored encrypted in secrets.yml, in the
-    directory of the topology. Back up this file and its encryption key. That key is in
+    directory of the topology. Back up secrets.yml and its encryption key. The key is in
     ~/.config/cluster/NAME/vault-key, unless CLUSTER_VAULT_KEY_FILE names another key file
     or a program that prints the key.
 
@@ -119,7 +119,7 @@ def rotate(context: click.Context, cluster: Path, name: str, keep_old: bool, pla
         if code != Exit.OK:
             click.echo(f"next: the rotation stopped at this step; continue with: {continue_command}", err=True)
             context.exit(int(code))
-        if keep_old and step == "use":  # this step stays the current one, so that `cluster up` keeps both values
+        if keep_old and step == "use":  # do not complete this step, so that `cluster up` keeps both values
             click.echo(f"{name} has a new value, and the old one still works")
             click.echo(f"next: use the new value in your applications, then: {continue_command}", err=True)
             return

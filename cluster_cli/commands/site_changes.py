@@ -47,11 +47,12 @@ def switch(site: str, **rest: Any) -> None:
 def promote(site: str, **rest: Any) -> None:
     """Make SITE the active site of its database, although the other site cannot hand over.
 
-    SITE is a name under `databases`, or the `site` of nodes, which includes caches.
+    SITE is a name under `databases`, or the `site` of nodes. In the second case, the command also
+    promotes the caches there.
 
     The command shows what SITE has received and how many seconds of writes are probably
     missing. You must type the database's name to confirm. If the other site answers, it is made
-    read-only. Otherwise, with a `witness`, the command waits until that site has stopped by itself.
+    read-only. Otherwise, with a `witness`, the command waits until the other site has stopped by itself.
     If neither is possible, it warns you: switch the other site off before you confirm.
 
     When the other site is back, `cluster site rejoin` saves the missing writes.

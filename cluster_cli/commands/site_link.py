@@ -48,7 +48,7 @@ def cut(cluster: Path, site: str) -> None:
 def reconnect(cluster: Path) -> None:
     """End every cut that `cluster site cut` made. Only for labs.
 
-    Nodes that are stopped now start without the cut. The delay and loss of `lab.distance` remain.
+    Stopped nodes are reconnected when they start. The delay and loss of `lab.distance` remain.
     """
     from cluster_cli.lab.cuts import set_cuts
     from cluster_cli.render.workspace import Workspace
@@ -78,7 +78,7 @@ def refuse_existing_machines(workspace: "Workspace") -> None:
 
 
 def refuse_site(topology: "Topology", site: str) -> None:
-    """Raise ClusterError if the topology does not have this site and another one."""
+    """Raise ClusterError if the site is not in the topology, or is its only site."""
     from cluster_cli.base.errors import ClusterError, Exit
     from cluster_cli.topology.problems import did_you_mean
     from cluster_cli.topology.site_addresses import site_names

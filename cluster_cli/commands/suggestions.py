@@ -1,4 +1,4 @@
-"""Add `-C CLUSTER` to hints that suggest a command. The code that raises an error rarely knows that path."""
+"""Add `-C CLUSTER` to hints that suggest a command. The code that raises an error rarely knows CLUSTER."""
 
 import re
 import shlex
@@ -11,7 +11,7 @@ WORD = re.compile(r"'[^']*'|[^\s`;,]+")
 
 
 def with_cluster(hint: str, cluster: str) -> str:
-    """Return a hint that names the cluster if its commands would otherwise act on the default one.
+    """Return the hint, with `-C CLUSTER` added if its commands would otherwise act on the default cluster.
 
     Args:
         cluster: The cluster as the user named it; empty if it is the default cluster.

@@ -30,9 +30,10 @@ class Timeline:
 
 
 def show_unapplied(workspace: Workspace) -> None:
-    """Warn that unapplied changes of the topology take effect with the change of a node."""
+    """If the topology has unapplied changes, warn that this command will apply them, too."""
     if has_unapplied_changes(workspace):
         name = workspace.paths.topology.name
         click.echo(
-            f"{name} changed since the last complete `cluster up`; this command also applies that", err=True
+            f"{name} changed since the last complete `cluster up`; this command also applies these changes",
+            err=True,
         )

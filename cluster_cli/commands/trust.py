@@ -47,7 +47,7 @@ def refuse_key_in_topology(workspace: "Workspace", node: str) -> None:
 
 
 def accept_key(workspace: "Workspace", node: str, *, yes: bool) -> str:
-    """Show the stored and the presented key of a node, ask, and store the presented one. Return it."""
+    """Show a node's stored and presented host keys. After confirmation, store and return the presented key."""
     from cluster_cli.base.confirmation import confirm_name
     from cluster_cli.base.errors import ClusterError, Exit
     from cluster_cli.nodes import contact, ssh

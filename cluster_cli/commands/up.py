@@ -158,7 +158,7 @@ def command(
         workspace.host(name)
     data_machines.forget(workspace, start_empty)
     whole = not (nodes or only)
-    agreed = remove_nodes or (yes and whole)  # runs on a part of the cluster never remove nodes
+    agreed = remove_nodes or (yes and whole)  # with --node or --only, --yes does not imply --remove-nodes
     to_remove = nodes_to_remove(
         workspace, short_path(workspace), agreed=agreed, may_ask=whole and output != "json"
     )

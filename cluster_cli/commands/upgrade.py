@@ -36,7 +36,7 @@ def command(context: click.Context, /, **options: Any) -> None:
     First, the command shows the plan: the versions now and afterwards, the order of the
     nodes, and what clients will notice. You must type the cluster's name to start.
 
-    One node changes at a time. The load balancers stop using it, its packages are
+    One node is upgraded at a time. The load balancers stop using it, its packages are
     installed, its services are tested, and it serves clients again. In each service, the
     nodes that take writes or hold a virtual IP are upgraded last, after another node has
     taken over from them.

@@ -72,7 +72,7 @@ def upgrade(request: Request) -> int:
         try:
             take_turns([work.turn(each) for each in plan.nodes], options, timeline)
             work.finish()
-        finally:  # a repeated command leaves out the nodes that are done
+        finally:  # also after a failure, because the next run skips the nodes that are done
             show_reboots(workspace, work.reboots)
     elif not options.dry and progress.tested(workspace):  # an upgrade was interrupted after its last node
         take_turns([], options, timeline)
@@ -88,7 +88,7 @@ def upgrade(request: Request) -> int:
 
 
 def wait_for_installations(workspace: Workspace) -> None:
-    """Wait for the installations that nodes continued after the command was interrupted."""
+    """Wait for package installations that are still running on nodes after an interrupted upgrade."""
     for node in progress.to_repeat(workspace):
         click.echo(f"waiting until {node} has no installation running", err=True)
         packages.wait_for_installation(workspace.host(node))

@@ -8,7 +8,7 @@ from cluster_cli.topology.fields import SECOND
 from cluster_cli.topology.monitoring import Monitoring, Severity
 
 RUNBOOK = "docs/how-to/alerts.md#{}"
-NOT_URGENT = 5  # a problem that is not urgent must last this many times as long as an urgent one
+NOT_URGENT = 5  # an alert that is not urgent waits this many times as long as an urgent one before it fires
 
 
 @dataclass(frozen=True)
@@ -67,7 +67,7 @@ REACHED = "on (instance) max by (instance) (up) == 1"
 
 
 def absent(metric: str, label: str, names: Iterable[str]) -> str:
-    """Return PromQL that has a result for each name in `names` for which no series `metric{label=name}` is 1."""
+    """Return PromQL with one result for each of `names` whose series `metric{label=name}` is missing or not 1."""
     return " or ".join(
         f'label_replace(absent({metric}{{{label}="{name}"}} == 1), "{label}", "{name}", "", "")' for name in names
     )

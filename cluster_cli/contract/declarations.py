@@ -22,7 +22,7 @@ class Listener:
         sources: The networks that may connect to the port; empty if the port is only used over loopback.
         address: The address that the program listens on; None for all addresses of the node.
         limited: Whether the firewall limits the rate of new connections from each source address.
-        destination: If the program listens on several addresses, the only one that the sources may connect to.
+        destination: The only address that the sources are allowed to connect to, if the program has several.
     """
 
     path: FieldPath

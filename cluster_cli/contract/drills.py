@@ -28,7 +28,7 @@ class DrillTarget:
         port: The port of the server; 0 if it has none.
         needs_force: Why the service does not tolerate the failure of a node, so that its drills need `--force`;
             empty if the service tolerates it.
-        not_survived: The names of single faults that the service does not tolerate, each with the reason.
+        not_survived: The individual faults that the service does not tolerate: the reason, by the fault's name.
         only_process: Whether to omit the faults that affect a whole node, because another target covers them.
         clients_wait: Whether the service tolerates the failure of all its nodes, because its clients queue their
             data until a node is back.

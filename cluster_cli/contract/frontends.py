@@ -40,7 +40,7 @@ def with_frontend(balancer: LoadBalancer, frontend: ServiceFrontend) -> LoadBala
     """Return the load balancer with a frontend and its backend.
 
     If the load balancer has exactly one virtual IP, the frontend listens only on that address. This avoids a port
-    conflict on a load balancer node that also runs the service, which listens on the node's own address.
+    conflict if a load balancer node also runs the service: the service listens on the node's own address.
     """
     vips, name = balancer.virtual_ips, frontend.backend
     here = frontend.model_copy(update={"address": vips[0].address if len(vips) == 1 else None})

@@ -21,7 +21,7 @@ def answers(document: Document, node: str) -> bool:
 
 
 def nothing_to_copy(_document: Document) -> int:
-    """Return 0, the default of `Members.to_copy`: all nodes have the same data."""
+    """Return 0, meaning that all nodes have the same data. This is the default of `Members.to_copy`."""
     return 0
 
 
@@ -44,7 +44,7 @@ class Members:
         to_copy: Returns how many items, such as files, have not yet been replicated to all nodes.
         state: Only for a service in which one node takes the writes: the path of keys to the service's entry in
             the status document, for example ("databases", "main"). The entry has the key `primary`, which names
-            that node, and optionally `writable`. Such a service must support `cluster switchover NAME`.
+            the writer, and optionally `writable`. Such a service must support `cluster switchover NAME`.
         addresses: The virtual IPs that the nodes share. A drained node gives them up.
         balanced: Whether load balancers send requests to the nodes. A drained node gets none.
         noticed: For each node, a description of what clients notice while the node is upgraded. It need not

@@ -142,7 +142,7 @@ def tls_settings(frontend: Frontend, address: IPAddress) -> Vars:
 
 
 def own_requests(topology: Topology) -> float:
-    """Return the most requests per second that probes send to one backend. Any more must come from clients."""
+    """Return the highest request rate (per second) that probes cause on a backend. Any excess is from clients."""
     monitoring = topology.monitoring
     if monitoring is None:
         return 0

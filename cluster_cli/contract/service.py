@@ -88,7 +88,7 @@ class Service:
         precheck: Checks the nodes before a run changes them.
         stop_if_removed: The units to stop on a node that no longer has the service.
         may_fail: Whether a run continues after this service's stage failed.
-        together: Whether the nodes decide jointly which of them starts first. If so, the stage may not succeed on
+        together: Whether the nodes decide jointly which of them starts first. If so, the stage can fail if run on
             a single node, so error hints suggest repeating it on all nodes.
     """
 

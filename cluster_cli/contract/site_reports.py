@@ -1,4 +1,4 @@
-"""What the nodes of a database with two sites report (cluster_node/sites)."""
+"""The reports that cluster-sites.service (cluster_node/sites) writes on the nodes of a database with two sites."""
 
 import json
 from collections.abc import Iterable, Mapping
@@ -12,7 +12,7 @@ from cluster_node.sites.state import NodeState, furthest
 PROGRAM = "python3 -IB /usr/local/lib/cluster/sites"
 REPORTS = "/run/cluster-sites"
 COPY_NOTE = "/var/lib/cluster-sites/copy"
-RECENT_SECONDS = 15  # an older report is from a service that has stopped
+RECENT_SECONDS = 15  # an older report is ignored, because the service that wrote it has stopped
 
 
 def question(pair: Pair) -> str:
@@ -27,8 +27,8 @@ class Reports:
 
     Attributes:
         reached: The nodes that answered over SSH.
-        records: The record of each node whose service runs.
-        states: The state of each node with data whose service runs.
+        records: The record of each node on which cluster-sites.service runs.
+        states: The state of each data node on which cluster-sites.service runs.
         copies: The note of each node whose data is being replaced. It has the keys `seed` and `began`.
     """
 
@@ -40,7 +40,7 @@ class Reports:
 
     @classmethod
     def of(cls, pair: Pair, outcomes: Mapping[str, Outcome]) -> "Reports":
-        """Return the reports in the answers to `question`."""
+        """Parse each node's output of the shell command that `question` returns."""
         lines = {node: each.stdout.partition("\n") for node, each in outcomes.items() if each.rc == 0}
         reports = {node: json.loads(report) for node, (report, _, _) in lines.items() if report.strip()}
         return cls(
@@ -65,11 +65,11 @@ class Reports:
         return [state for state in self.states.values() if state.site == site]
 
     def notes_at(self, nodes: Iterable[str]) -> dict[str, Mapping[str, str]]:
-        """Return the notes about an unfinished copy that these nodes have."""
+        """Return the note of each of these nodes that has an unfinished copy."""
         return {node: self.copies[node] for node in nodes if node in self.copies}
 
     def silent_members(self) -> list[str]:
-        """Return the nodes whose server is in its group, but whose service does not report."""
+        """Return the nodes whose server is a group member, but whose cluster-sites.service does not report."""
         members = (node for state in self.states.values() for node in state.members)
         return sorted({node for node in members if node not in self.states})
 
@@ -92,7 +92,7 @@ class Reports:
         )
 
     def backlog(self, site: str) -> int | None:
-        """Return how many transactions of the other site a site is known to lack."""
+        """Return how many of the other site's transactions `site` is known to lack."""
         return min((state.backlog for state in self.at(site) if state.backlog is not None), default=None)
 
     def needs_copy(self, site: str) -> bool:

@@ -49,7 +49,7 @@ def with_snapshots(topology: Topology, declared: Iterable[Snapshots]) -> Topolog
 
 
 def known_nodes(topology: Topology, snapshots: Snapshots) -> Snapshots:
-    """Return the snapshots without nodes that are not in the topology. Validation reports such nodes."""
+    """Return the snapshots with only the nodes that are in the topology. Validation reports unknown nodes."""
     nodes = tuple(node for node in dict.fromkeys(snapshots.nodes) if node in topology.nodes)
     return snapshots.model_copy(update={"nodes": nodes})
 

@@ -1,4 +1,4 @@
-"""What commands on a database need to know and do if it has two sites."""
+"""Helpers for commands on a database that has two sites."""
 
 from cluster_cli.contract.site_reports import PROGRAM, Reports, question
 from cluster_cli.databases.live import Live
@@ -17,12 +17,15 @@ def active_site(live: Live) -> Live:
 
 
 def wake_site(live: Live, node: str) -> bool:
-    """With two sites, wait until the service has checked a new primary. Return false if it left it read-only."""
+    """Wait until cluster-sites.service has checked a new primary. Return false if the primary stays read-only.
+
+    If the database has only one site, return true at once.
+    """
     return not pair_of(live.workspace.topology, live.name) or live.run(node, f"{PROGRAM} wake", seconds=30).rc == 0
 
 
 def forget_history(live: Live, node: str) -> None:
-    """Delete the history of the sites from restored data, so that the other site does not follow it."""
+    """Delete the site history from restored data, so that the other site does not replicate from this data."""
     drop = "SET SESSION sql_log_bin = 0; DROP TABLE IF EXISTS mysql.cluster_site"
     as_root = f"SET GLOBAL super_read_only = OFF; {drop}; SET GLOBAL super_read_only = ON"
     live.ask(node, as_root if live.database.engine == "mysql" else drop)

@@ -9,9 +9,9 @@ T = TypeVar("T")
 
 
 def run_with_progress(work: Callable[[], T], report: Callable[[], None], period: float = 1.0) -> T:
-    """Return the result of `work`, and call `report` regularly until it ends. Raises the error of either.
+    """Run `work` and return its result. Call `report` regularly meanwhile. Errors of both functions propagate.
 
-    An interrupt of this program does not wait for `work`.
+    If this program is interrupted, it exits without waiting for `work`.
     """
     outcome: Future[T] = Future()
 

@@ -76,8 +76,8 @@ def send_writes(live: Live, to: str, before: str | None = None) -> None:
     """Send all writes to the node `to`, and close the sessions of `before`, the previous primary.
 
     The servers' health is set by hand, so that the change does not wait for the next health check, which will
-    confirm it. Raises ClusterError if the load balancers do not agree afterwards. With two sites, this
-    waits until the node is writable, and does nothing at the site that follows.
+    confirm it. Raises ClusterError if the load balancers do not agree afterwards. With two sites, the function
+    first waits until the node is writable. At the passive site, it changes nothing.
     """
     if not wake_site(live, to):
         return

@@ -21,7 +21,7 @@ EXCHANGE_PROGRAM = "python3 -I /usr/local/lib/cluster/exchanger"
 STEP_SECONDS, COPY_SECONDS = 900.0, 86400.0
 MEGA = 1 << 20
 NOTHING_CHANGED = "make the node reachable, or free disk space; nothing was changed"
-HINTS = {  # hints for the steps whose failure --undo cannot help with
+HINTS = {  # if one of these steps fails, --undo does not help, so each has its own hint
     "look": NOTHING_CHANGED,
     "room": NOTHING_CHANGED,
     "forget": "fix the cause, then run the same command again",
@@ -63,7 +63,7 @@ def store_note(live: Live, new_note: Note) -> Note:
 
 
 def restored_size(source: Host, database: str) -> dict[str, Any]:
-    """Return the size (`bytes`) and server `version` of a restored backup. Raises ClusterError without one."""
+    """Return the size (`bytes`) and server `version` of a restored backup. Raises ClusterError on failure."""
     answer = ssh.run(source, f"{BACKUP_PROGRAM} weigh {database}", timeout=60)
     if answer.rc != 0:
         raise ClusterError(

@@ -6,7 +6,7 @@ from cluster_cli.databases.plan import Plan
 
 
 def make_plan(live: Live, to: str | None, accept_loss: bool) -> Plan:
-    """Return the plan with the new primary. Raises ClusterError if writes could be lost without consent."""
+    """Return the plan with the new primary. Raises ClusterError on a risk of lost writes, unless `accept_loss`."""
     return required(live, mode_of(live).failover, "failover").make_plan(live, to, accept_loss)
 
 

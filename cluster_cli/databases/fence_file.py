@@ -32,7 +32,7 @@ def is_fenced(live: Live) -> bool:
 def write_fence(live: Live, nodes: Sequence[str]) -> None:
     """Write the configuration file of the fence on these nodes. Raises ClusterError if that fails."""
     path = FENCES[live.database.engine]
-    put = f"cat > {path}.new && chmod 644 {path}.new && mv {path}.new {path}"  # the server must read it
+    put = f"cat > {path}.new && chmod 644 {path}.new && mv {path}.new {path}"  # 644, so the server can read it
     run_on_nodes(live, nodes, put, TEXTS[live.database.engine])
 
 

@@ -115,7 +115,7 @@ class Comparison:
         joined: A sentence for the user if the node is already a member, and "" otherwise.
         follow: A description of the rejoin without a copy, or "" if the node needs a copy of the data.
         copy: A description of the rejoin with a copy.
-        stake: A warning about what a copy may destroy.
+        stake: A warning about the data that can be lost if the node gets a copy.
         primary: Whether the node accepts the writes.
         details: Further input for `Rejoin.carry_out`.
         first: A step that must run before the data can be compared, or None.
@@ -218,7 +218,7 @@ class Readmission:
 
 
 class Operation(Protocol):
-    """A module of this package with a command on a database. `make_plan` also takes the options of the command."""
+    """A module that implements a command on a database. `make_plan` takes a `Live` and the command's options."""
 
     @property
     def make_plan(self) -> Callable[..., Plan]: ...

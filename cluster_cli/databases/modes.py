@@ -26,7 +26,7 @@ def mode_of(live: Live) -> Mode:
 
 
 def required(live: Live, part: Part | None, command: str) -> Part:
-    """Return a part of the database's mode. Raises ClusterError (exit 2) if the mode does not have the command."""
+    """Return `part`, the mode's functions for `command`. Raises ClusterError (exit 2) if `part` is None."""
     if part is None:
         why, hint = mode_of(live).missing_commands[command]
         typed = f"cluster db {command}" if command in DB_COMMANDS else f"cluster {command}"

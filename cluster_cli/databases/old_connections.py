@@ -1,7 +1,8 @@
-"""Close connections to a server that load balancers keep from before a reload.
+"""Close the connections to a server that were opened before haproxy was reloaded.
 
 After a reload, the old haproxy processes serve their open connections, which can last for days. Only the master
-socket reaches these processes (haproxy's management guide, section 9.4). They refuse `shutdown sessions server`.
+socket reaches these processes (haproxy's management guide, section 9.4). They refuse `shutdown sessions server`,
+so each session is closed individually.
 """
 
 from collections.abc import Iterable

@@ -66,7 +66,7 @@ class Result:
 
 
 def operate(cluster: Path, request: Request, module: Operation | None = None) -> Result:
-    """Execute a command on a database, and return its result. `module` has the command if this package does not.
+    """Execute a command on a database, and return its result. Pass `module` for a command outside this package.
 
     Raises ClusterError: exit 2 for an unknown database, 1 for a refused command (nothing was changed), 75 while
     another run is active.
@@ -100,7 +100,7 @@ def prepared_plan(live: Live, command: Operation, request: Request) -> Plan:
     if plan.first is None:
         return plan
     if request.dry:
-        return replace(plan, will=f"{plan.first.will}; the next step depends on that", stake="")
+        return replace(plan, will=f"{plan.first.will}; the next step depends on the result", stake="")
     with locked(live, request, plan.first.will) as able:
         plan.first.run(able)
     return command.make_plan(live, **request.options)
@@ -120,7 +120,7 @@ def locked(live: Live, request: Request, title: str) -> Iterator[Live]:
 def refuse_other_stake(plan: Plan, current: Plan, *, yes: bool) -> None:
     """Raise ClusterError if the current plan has a different risk than the one that the user confirmed.
 
-    With `yes`, no confirmation was asked for, so a plan that had no risk before may have one now.
+    With `yes`, the user was not asked, so a new risk is accepted if the first plan had none.
     """
     if current.stake and (current.node, current.stake) != (plan.node, plan.stake) and (plan.stake or not yes):
         why = f"the plan was: {plan.will}; now it is: {current.will}. At stake: {current.stake}"

@@ -1,4 +1,4 @@
-"""Bring a node back into its database. If its data has diverged, replace that with a copy from another node."""
+"""Bring a node back into its database. If its data has diverged, copy the data of another node to it."""
 
 from cluster_cli.databases.live import Live
 from cluster_cli.databases.modes import rejoin_of

@@ -32,7 +32,7 @@ def make_plan(live: Live, node: str, by: str | None) -> Plan:
     if row["primary"] == node:
         hint = f"move them first: cluster switchover {live.name}"
         raise refused(f"{node} takes the writes of {live.name}", "it cannot be replaced now:", hint, lines)
-    # A primary whose writes wait for the dead node is not writable, but it can be copied.
+    # A primary whose writes wait for the dead node is not writable. Accept it, because its data can be copied.
     if not is_working(row) and not row.get("writers"):
         hint = f"{mode_of(live).after_outage} {live.name}; if it is fenced: cluster db unfence {live.name}"
         raise refused(f"no node of {live.name} takes writes", "there is no node to copy from:", hint, lines)
@@ -73,7 +73,7 @@ def refuse_running_servers(workspace: Workspace, silent: Collection[str]) -> Non
 
 
 def choose_spare(live: Live, by: str | None, lines: tuple[str, ...]) -> str:
-    """Return the spare to use: the requested one, or the first that answers. Raises ClusterError without one."""
+    """Return the requested spare, or else the first that answers. Raises ClusterError if none is available."""
     spares = live.database.spares
     if by and by not in spares:
         why = f"its spares are {', '.join(spares)}" if spares else "it has no spares"

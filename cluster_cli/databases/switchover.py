@@ -35,7 +35,7 @@ def carry_out(live: Live, plan: Plan) -> None:
 
 
 def wait_caught_up(live: Live, old: str | None, new: str) -> None:
-    """Wait while the old node still takes writes, so that clients do not have to wait for the new one."""
+    """Wait until the new node has nearly caught up. Meanwhile, clients still write to the old node."""
     deadline = time.monotonic() + CATCH_UP_SECONDS
     while left := mode_of(live).switchover.missing(live, old, new):
         if time.monotonic() > deadline:

@@ -37,7 +37,7 @@ def host_sources(suite: str, apt: Path = APT) -> list[str]:
 def translated(texts: list[tuple[str, str]], codename: str, suite: str) -> list[str]:
     """Return the Debian sources in the texts, with the host's codename replaced by the suite.
 
-    Third-party repositories are left out: those with another key, or with a name that is not a suite of Debian.
+    Third-party repositories are left out: those not signed by Debian's key, or whose suite is not one of Debian's.
 
     Args:
         texts: The (suffix, content) pair of each of the host's source files.

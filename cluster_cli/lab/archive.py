@@ -7,7 +7,7 @@ from collections.abc import Mapping
 
 
 def archive(files: Mapping[str, str], links: Mapping[str, str]) -> str:
-    """Return a tar archive of files that belong to root. It is text, because all paths and contents must be ASCII.
+    """Return a tar archive of files that belong to root, as a string. All paths and contents must be ASCII.
 
     Args:
         files: The content of each file, by its absolute path.

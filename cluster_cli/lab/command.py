@@ -22,7 +22,7 @@ def run_unchecked(argv: Sequence[str], *, timeout: float, stdin: str | None = No
             capture_output=True,
             timeout=timeout,
             check=False,
-            start_new_session=True,  # keep Ctrl-C from it: an interrupted engine leaves incomplete objects
+            start_new_session=True,  # shield it from Ctrl-C: an interrupted engine leaves incomplete objects
         )
     except FileNotFoundError as missing:
         raise ClusterError(
@@ -62,5 +62,5 @@ def last_lines(text: str, lines: int = 4) -> str:
 
 
 def _text(output: bytes | str | None) -> str:
-    """Return the output of a program that was stopped: bytes or text, depending on the Python version."""
+    """Return the output of a timed-out program as text. Depending on the Python version, `output` can be bytes."""
     return output.decode(errors="replace") if isinstance(output, bytes) else output or ""

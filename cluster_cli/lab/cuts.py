@@ -36,7 +36,7 @@ PRIORITY = -310  # before the delay of role distance, connection tracking and th
 
 
 def rules(topology: Topology, node: str, cut: Collection[str]) -> str:
-    """Return the input for nft(8) that replaces a node's table. If the node drops nothing, it deletes the table.
+    """Return the input for nft(8) that replaces a node's table. With nothing to drop, only delete the table.
 
     Args:
         cut: All sites that are cut off.
@@ -53,7 +53,7 @@ def rules(topology: Topology, node: str, cut: Collection[str]) -> str:
 
 
 def dropped_addresses(topology: Topology, node: str, cut: Collection[str]) -> Iterator[tuple[str, list[str]]]:
-    """Yield each site in `cut` with the addresses that the node cannot reach because of it."""
+    """Yield each site in `cut`, with the addresses that its cut makes unreachable for the node."""
     own = topology.nodes[node].site
     others = [site for site in site_names(topology) if site != own] if own else []
     for site in sorted(cut):

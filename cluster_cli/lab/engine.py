@@ -22,7 +22,7 @@ NEEDS_ROOT = (
 
 SUBNETS = "{{range .IPAM.Config}}{{.Subnet}} {{end}}"  # template of docker's `network inspect`
 RUNNING = ("running", "paused")
-DEAD = "dead"  # running according to the engine, but without processes: it can only be removed
+DEAD = "dead"  # a container that the engine reports as running, but that has no processes; it can only be removed
 ATTEMPTS = 5  # how often `inspect` is tried, because other processes may remove the objects meanwhile
 PATH = "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 NetworkAddresses = Sequence[
@@ -181,12 +181,12 @@ class Engine:
         return self.attempt("image", "inspect", "--format", "{{.Id}}", reference).returncode == 0
 
     def _at_once(self) -> list[str]:
-        """Return the option to stop at once: podman waits ten seconds for systemd; docker does not wait."""
+        """Return the option that keeps podman from waiting ten seconds for systemd to stop. Docker needs none."""
         return [] if self.dialect.daemon else ["--time", "0"]
 
 
 def sudo_prefix() -> tuple[str, ...] | None:
-    """Return the prefix to run a command as root: empty for root, sudo without password, or None."""
+    """Return the prefix to run a command as root: empty for root, else `sudo -n`. Return None if sudo fails."""
     if os.geteuid() == 0:
         return ()
     if host.program_path("sudo") and command.run_unchecked(["sudo", "-n", "true"], timeout=10).returncode == 0:
@@ -243,7 +243,7 @@ def _container(raw: dict[str, Any]) -> Container:
         state=str(raw["State"]["Status"]),
         labels=dict(raw["Config"].get("Labels") or {}),
         networks=tuple(raw["NetworkSettings"].get("Networks") or {}),
-        pid=int(raw["State"]["Pid"]),  # 0 if the engine knows that it does not run
+        pid=int(raw["State"]["Pid"]),  # 0 if the engine knows that the container does not run
     )
     return _dead_if_ended(container)
 

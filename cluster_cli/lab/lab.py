@@ -84,7 +84,7 @@ class Lab:
             notify: Called with a node and a progress message, from several threads. The node is "" for messages
                 about the whole lab.
             may_delete: Whether stopped nodes that cannot be started again may be re-created, losing their data.
-                If not, they cause NodesWithDataError.
+                If false, NodesWithDataError is raised for such nodes.
         """
         plan.refuse_addresses(nodes, self.subnets)
         present = self._present()

@@ -64,7 +64,7 @@ def _create(engine: Engine, lab: str, purpose: str, subnet: IPv4Network) -> Brid
 def fix_hardware_address(subnet: IPv4Network) -> None:
     """Pin the MAC address of the lab's bridge to its current value.
 
-    By default, a bridge takes the lowest MAC address of its ports. So when a node stops, this machine's address
+    By default, a bridge takes the lowest MAC address of its ports. So when a node stops, the bridge's address
     could change, and the other nodes would keep sending to the old one for several seconds.
     """
     rows = json.loads(command.run(["ip", "-json", "-4", "route", "show", str(subnet)], timeout=10) or "[]")
@@ -101,7 +101,7 @@ def refuse_overlap(subnet: IPv4Network, taken: Mapping[str, IPv4Network]) -> Non
 
 
 def routes(text: str) -> dict[str, IPv4Network]:
-    """Return the destinations in the output of `ip -json route`, without the default route."""
+    """Return the destinations in the output of `ip -json route`, except the default route."""
     destinations = {}
     for row in json.loads(text or "[]"):
         if row.get("dst", "default") != "default":

@@ -47,8 +47,8 @@ done
 """
 
 # Gives a user access. $4: the user, $5: the public key. An authorized_keys file that contains the key is not
-# changed, because a role may manage it. Nor is the file replaced while a run from another account holds the node's
-# lock, because that run would lose access.
+# changed, because a role may manage it. If the key is missing and a run from another account holds the node's
+# lock, the script exits with 75, because replacing the file would lock that run out.
 ACCESS = r"""id "$4" >/dev/null 2>&1 || useradd --create-home --shell /bin/bash --password '*' "$4"
 rule="$4 ALL=(ALL) NOPASSWD: ALL"
 if [ "$(cat /etc/sudoers.d/90-cluster-admin 2>/dev/null)" != "$rule" ]; then

@@ -80,7 +80,7 @@ class NodesWithDataError(ClusterError):
 
 
 def require_consent(present: Mapping[str, Container], why: str, alternative: str, *, agreed: bool) -> None:
-    """Raise NodesWithDataError if nodes that have run would be deleted without consent."""
+    """Raise NodesWithDataError if any of these containers has ever been started, unless the user `agreed`."""
     if not agreed and (used := [name for name, each in present.items() if each.state != NEVER_STARTED]):
         raise NodesWithDataError(used, why, alternative)
 
@@ -150,7 +150,7 @@ def refuse_moves(nodes: Sequence[LabNode], present: Mapping[str, Container]) -> 
 
 
 def current_addresses(nodes: Iterable[LabNode], present: Mapping[str, Container]) -> str:
-    """Return the current addresses of nodes that would change, in the syntax of a topology."""
+    """Return the current address of each node whose address would change, in the syntax of a topology."""
     current = {node.name: present[node.name].labels.get(ADDRESS) for node in nodes if node.name in present}
     changed = {node.name for node in nodes if current.get(node.name) not in (None, str(node.address))}
     return ", ".join(f"{name}: {{address: {current[name]}}}" for name in current if name in changed) or "..."
@@ -171,7 +171,8 @@ def address_changes(node: LabNode, container: Container) -> Iterator[tuple[str, 
 def from_other_topology(present: Iterable[Container], topology: str) -> list[Container]:
     """Return the containers that were created from another topology file.
 
-    If that file no longer exists, its directory was moved, and the nodes belong to this topology.
+    If a container's file no longer exists, its directory is assumed to have moved, so the container counts as part
+    of this topology.
     """
     return [each for each in present if each.labels.get(TOPOLOGY) != topology and not is_moved(each, topology)]
 

@@ -18,7 +18,7 @@ FEW_FILES = 4096
 
 @dataclass(frozen=True)
 class Check:
-    """The result of a check. `hint` says how to fix the problem, and is empty if there is none."""
+    """The result of a check. `hint` says how to fix the problem, and is empty if the check passed."""
 
     name: str
     status: Status

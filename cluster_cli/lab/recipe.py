@@ -10,7 +10,7 @@ UNIFIED = ("sid",)  # suites whose systemd supports only cgroup v2
 # does not allow renaming a directory that comes from the image.
 VOLUMES = {"sid": ("/var/lib/mysql",)}
 MARIADB_SUITES = ("trixie",)  # suites for which the image with MariaDB is tested
-WITHOUT_DATES = {"Acquire::Check-Valid-Until": "false"}  # a mirror may be older than a rolling suite allows
+WITHOUT_DATES = {"Acquire::Check-Valid-Until": "false"}  # a mirror's index of a rolling suite may have expired
 
 PACKAGES = (
     "ca-certificates",
@@ -52,11 +52,12 @@ DPKG_OPTIONS = (
     "path-exclude=/usr/share/locale/*",
 )
 
-# Both builders run this in the image, as root, after the packages are installed. The reasons:
+# Both builders (mmdebstrap and the engine) run this script in the image, as root, after the packages are
+# installed. The reasons for its steps:
 # - Host keys differ per node, so each node creates one at its first boot. It creates only an ed25519 key, because
 #   an RSA key takes a second.
-# - An empty machine-id is set to the container's uuid. Unlike a missing one, it does not trigger systemd's "first
-#   boot", which enables all presets.
+# - /etc/machine-id is emptied, so systemd sets it to the container's uuid. The file is not deleted, because a
+#   missing file triggers systemd's "first boot", which enables all presets.
 # - The engine mounts /proc/sys read-only, because vm.* and kernel.* belong to the host. net.* belongs to the node,
 #   so a unit makes it writable.
 # - /etc/hosts and /etc/hostname are emptied, because they have the values of the builder.
@@ -128,7 +129,7 @@ rm -rf /var/cache/apt/archives/*.deb /var/log/apt/* /var/log/dpkg.log /tmp/* /va
 """
 
 # Roles rename the data directory. overlayfs does not allow that for directories of the image, so each node creates
-# its own at boot.
+# its own data directory at boot.
 FINISH_MARIADB = """systemctl disable mariadb.service
 rm -rf /var/lib/mysql
 echo 'd /var/lib/mysql 0755 mysql mysql' > /etc/tmpfiles.d/node-mariadb.conf

@@ -106,7 +106,7 @@ def build_images(workspace: Workspace, nodes: Sequence[str], release: str | None
     """
     lab, topology = lab_of(workspace), workspace.topology
     wanted = {}
-    for name in nodes:  # whether an image has MariaDB depends on the nodes that have its release by then
+    for name in nodes:  # simulate each upgrade: whether an image has MariaDB depends on the nodes of its suite
         if release:
             changed = {name: topology.nodes[name].model_copy(update={"release": release})}
             topology = topology.model_copy(update={"nodes": {**topology.nodes, **changed}})

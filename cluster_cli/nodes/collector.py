@@ -40,7 +40,7 @@ class Shell:
         )
 
     def script(self, commands: list[str]) -> str:
-        """Return the script. It prints the number of each command with RUNNING, and later with its exit code."""
+        """Return the script. It prints "INDEX RUNNING" before each command, and "INDEX EXIT_CODE" after it."""
         steps = [
             f"echo {i} {RUNNING}\n(eval {shlex.quote(text)}) >{path_of(out)} 2>{path_of(errors)}\necho {i} $?\n"
             for i, (text, (out, errors)) in enumerate(zip(commands, self.files, strict=True))

@@ -73,7 +73,7 @@ def trust_authority(workspace: Workspace, public_keys: Sequence[str]) -> None:
 
 
 def forget_authority(workspace: Workspace) -> None:
-    """Remove the authority from known_hosts, when the nodes have no certificates. Stored keys are kept."""
+    """Remove the SSH authority from known_hosts, for nodes that have no certificates. Stored keys are kept."""
     path = workspace.paths.known_hosts
     old = path.read_text().splitlines() if path.exists() else []
     write(path, [row for row in old if not row.startswith("@cert-authority ")])
@@ -156,7 +156,7 @@ def offered_key(host: Host) -> str:
 
 
 def fingerprints(known_hosts: Path, host: Host) -> list[str]:
-    """Return the stored fingerprints of a node in OpenSSH's SHA256 format, without authorities."""
+    """Return the stored fingerprints of a node in OpenSSH's SHA256 format. Authorities are ignored."""
     if not known_hosts.exists():
         return []
     rows = (line.split() for line in known_hosts.read_text().splitlines())

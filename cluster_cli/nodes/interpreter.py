@@ -1,4 +1,4 @@
-"""Run the Python programs on standard input, each a line of JSON, and print their outcomes. Runs on the nodes."""
+"""Run Python programs read from stdin (one JSON string per line), and print their outcomes. Runs on the nodes."""
 
 import io
 import json
@@ -10,7 +10,7 @@ MARK = "cluster-answer "  # begins the line with an outcome: exit code, output a
 
 
 def main() -> None:
-    """Run programs with low priority until standard input ends. Their standard input and output are /dev/null."""
+    """Run programs with low priority until stdin ends. For the programs, descriptors 0 and 1 are /dev/null."""
     os.nice(10)
     requests, answers = os.fdopen(os.dup(0)), os.fdopen(os.dup(1), "w")
     nowhere = os.open(os.devnull, os.O_RDWR)

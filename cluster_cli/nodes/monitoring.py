@@ -45,7 +45,7 @@ def query(
 
 
 def reasons_by_node(answers: Mapping[str, Outcome]) -> dict[str, dict[str, str]]:
-    """Return why each node did not answer, in the form used in JSON documents. The reason is empty if it did."""
+    """Return why each node did not answer, as {node: {"why": reason}}. The reason is empty after an answer."""
     return {node: {"why": reason(answer)} for node, answer in answers.items()}
 
 

@@ -65,7 +65,7 @@ class Session:
         self.process.kill()
 
     def hang_up(self) -> None:
-        """Let the process on the node end."""
+        """Close the standard input of the process on the node, so that the process ends."""
         with suppress(BrokenPipeError):
             self.process.stdin.close()  # type: ignore[union-attr]
 

@@ -35,7 +35,7 @@ class Answer:
 
 
 def argv(host: Host, *options: str, tty: bool = False) -> list[str]:
-    """Return the ssh command line for a node, up to the destination."""
+    """Return the ssh command line for a node. It ends with the destination, and has no remote command."""
     known = host.vars
     words = [
         "ssh",

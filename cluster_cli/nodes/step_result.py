@@ -10,8 +10,8 @@ from cluster_cli.nodes.ssh import Answer
 def step_result(answer: Answer, failure: str, where: str, hint: str) -> dict[str, Any]:
     """Return the JSON object on the last line of a program's output.
 
-    If the program failed, raise ClusterError with the message `failure` and the program's error output. Its exit
-    code is 1 if the program reported a failure, and 4 if the connection failed, so that the result is unknown.
+    If the program failed, raise ClusterError with the message `failure` and the program's error output. The
+    error's exit code is 1 if the program reported a failure, and 4 if the connection failed (result unknown).
     """
     if answer.rc == 0:
         result: dict[str, Any] = json.loads(answer.out.splitlines()[-1])

@@ -12,7 +12,7 @@ from collections.abc import Iterable, Sequence
 from pathlib import Path
 from typing import Any
 
-PRIVATE = "/run/systemd/private"  # the socket that systemctl uses for root; dbus-daemon has no part in it
+PRIVATE = "/run/systemd/private"  # the socket that systemctl uses for root; it bypasses dbus-daemon
 PUBLIC = "/run/dbus/system_bus_socket"
 DAEMON = "org.freedesktop.DBus"
 OBJECT, BUS = "/org/freedesktop/systemd1", "org.freedesktop.systemd1"

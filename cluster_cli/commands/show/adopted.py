@@ -10,7 +10,7 @@ from cluster_cli.operations.adopt.source import Left
 
 
 def same_lines(left: Iterable[Left]) -> dict[tuple[str, int, str, str], list[str]]:
-    """Group the lines without an equivalent in the topology. Return the machines that have each line."""
+    """Map each configuration line that the topology cannot express to the machines that have this line."""
     found: dict[tuple[str, int, str, str], list[str]] = {}
     for row in left:
         nodes = found.setdefault((row.source.file, row.source.line, row.text, row.why), [])

@@ -11,7 +11,7 @@ STYLES = {"critical": "bold red", "warning": "yellow"}
 
 
 def alerts_text(document: Document) -> Group:
-    """Return the firing alerts, three lines each, after the monitoring nodes that do not answer."""
+    """Return a line for each monitoring node that does not answer, then three lines for each alert."""
     silent = [
         Text(f"{node} does not answer: {row['why']}", style="red")
         for node, row in document["watchers"].items()

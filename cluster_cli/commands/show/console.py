@@ -16,7 +16,7 @@ class Output(Console):
             self.width = UNLIMITED
 
     def on_broken_pipe(self) -> None:
-        """Raise BrokenPipeError, which closed_pipe.py handles: rich would exit with code 1."""
+        """Raise BrokenPipeError for closed_pipe.py to handle. By default, rich would exit with code 1."""
         raise BrokenPipeError
 
 

@@ -15,12 +15,12 @@ HEADER = ("client", "requests", "failed", "longest outage", "lost writes")
 
 
 def drill_list(known: Sequence[Drill]) -> Columns:
-    """Return all drills with what they do, or why they are not run by default."""
+    """Return a table of all drills, each with its description."""
     return Columns([titles("drill", "what happens"), *((drill.name, description(drill)) for drill in known)])
 
 
 def description(drill: Drill) -> Text:
-    """Return what a drill does, and why it is not run by default."""
+    """Return what a drill does and, if it needs --force, why. For an impossible drill, return only the reason."""
     text = Text(drill.fault.what.format(node="a node", unit=drill.target.unit))
     if drill.impossible:
         return Text(f"not possible here: {drill.impossible}", style="dim")

@@ -84,5 +84,5 @@ def amount(row: Document, value: float) -> str:
 
 
 def moment(iso: str | None) -> str:
-    """Return a date with time, or "later"."""
+    """Return the date and time to the minute, or "later" if `iso` is None."""
     return iso[:16].replace("T", " ") if iso else "later"

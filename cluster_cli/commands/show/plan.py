@@ -48,7 +48,7 @@ def show_plan(changes: Sequence[Change], cluster: str, *, diff: bool, detail: De
 
 
 def summary(changes: Sequence[Change]) -> Group:
-    """Return the number of changes, then one line for each with its nodes."""
+    """Return the number of changes, then one line for each effect, with the affected nodes."""
     if not changes:
         return Group(Text("nothing would change"))
     return Group(Text(change_count(changes), style="bold"), Columns(list(effect_rows(changes))), Text())

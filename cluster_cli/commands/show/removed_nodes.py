@@ -15,7 +15,7 @@ T = TypeVar("T")
 
 
 def nodes_to_remove(workspace: Workspace, cluster: str, *, agreed: bool, may_ask: bool) -> list[str]:
-    """Return the nodes that `up` should remove; none without consent.
+    """Return the nodes that `up` should remove. The list is empty unless the user consents.
 
     Args:
         agreed: Whether the user already gave consent with an option.
@@ -35,7 +35,7 @@ def nodes_to_remove(workspace: Workspace, cluster: str, *, agreed: bool, may_ask
 def run_with_deletion(run: Callable[[bool], T], *, agreed: bool, may_ask: bool) -> T:
     """Call run(agreed). If it would delete stopped nodes without consent, ask on the terminal and call it again.
 
-    Raises NodesWithDataError without consent.
+    Raises NodesWithDataError if the user does not consent.
     """
     try:
         return run(agreed)

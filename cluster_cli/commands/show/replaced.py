@@ -25,7 +25,7 @@ def show_replaced(replaced: Sequence[Replaced], *, err: bool = False) -> None:
 def run_with_consent(run: Callable[[Consent], T], consent: Consent, *, may_ask: bool) -> T:
     """Run a function that may need consent. If it does, ask on the terminal and run it again.
 
-    No lock is held while waiting for the answer. Raises ClusterError without consent.
+    No lock is held while waiting for the answer. Raises ClusterError if the user does not consent.
     """
     try:
         return run(consent)

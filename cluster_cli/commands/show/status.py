@@ -190,7 +190,7 @@ def health(workspace: Workspace) -> dict[str, Health]:
 
 
 def colour(name: str, row: Mapping[str, Any], document: Document) -> Health:
-    """Return bad for an unreachable node; warn if a problem names it, or load balancers reject its server."""
+    """Return "bad" for an unreachable node, "warn" if it has a problem or is down in a backend, else "ok"."""
     if not row["reachable"]:
         return "bad"
     named = any(problem.startswith(f"{name}:") for problem in document["problems"])
@@ -198,7 +198,7 @@ def colour(name: str, row: Mapping[str, Any], document: Document) -> Health:
 
 
 def refused_servers(document: Document) -> set[str]:
-    """Return the servers that are down in a backend, without those in reserve."""
+    """Return the servers that are down in a backend, except those in reserve."""
     backends = (each for balancer in document["load_balancers"].values() for each in balancer["backends"].values())
     return {
         server

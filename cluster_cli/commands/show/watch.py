@@ -27,7 +27,7 @@ STYLES = {"worse": "red", "better": "green", "moved": "cyan"}
 def watch(
     read_status: Callable[[], Document], every: float, *, as_json: bool, console: Console | None = None
 ) -> None:
-    """Refresh until Ctrl-C: a screen on a terminal, otherwise lines or JSON Lines."""
+    """Show the status until Ctrl-C: as JSON Lines if requested, else full-screen on a terminal, else as text."""
     screen = console or Output()
     try:
         documents = documents_with_changes(read_status, every)
@@ -47,7 +47,7 @@ def watch(
 def documents_with_changes(
     read_status: Callable[[], Document], every: float, pause: Callable[[float], None] = time.sleep
 ) -> Iterator[Document]:
-    """Yield status documents forever. Each has its `changes` since the previous one; in the first, it is None."""
+    """Yield status documents forever, each with the `changes` since the previous one (None in the first)."""
     before: Document | None = None
     while True:
         document = read_status()

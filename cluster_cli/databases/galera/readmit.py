@@ -45,7 +45,7 @@ def preconditions(live: Live, node: str) -> Preconditions:
 
 
 def has_writes(live: Live, node: str) -> bool:
-    """Return whether applications write to a node, from two measurements within a second."""
+    """Return whether applications write to a node, by reading its commit counter twice, one second apart."""
     answer = live.run(node, SAMPLE)
     return len({line.split("\t")[-1] for line in answer.out.splitlines()}) > 1
 
@@ -107,7 +107,7 @@ def start_again(live: Live, node: str) -> None:
 
 
 def refuse_other_gtids(live: Live, node: str) -> None:
-    """Raise ClusterError if the node assigns other GTIDs than the other nodes, which would break backups."""
+    """Raise ClusterError if the node's GTIDs differ from those of the other nodes. That would break backups."""
     other = next(name for name, row in members(live).items() if name != node and takes_part(row))
     domain = int(live.ask(other, "SELECT @@wsrep_gtid_domain_id")[0][0])
     before, own, after = (

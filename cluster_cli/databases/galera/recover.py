@@ -1,4 +1,4 @@
-"""Find the node of a stopped Galera group with the latest data, and start the group from it."""
+"""Start a stopped Galera group from the node that has the latest data."""
 
 import json
 

@@ -13,7 +13,7 @@ NEAR = 500
 
 
 def candidates(live: Live, _to: str | None) -> Candidates:
-    """Return the nodes that can take the writes. Raises ClusterError without a load balancer."""
+    """Return the nodes that can take the writes. Raises ClusterError if there is no load balancer."""
     if not live.database.through:
         raise refused(
             "a switchover is not possible",
@@ -30,7 +30,7 @@ def candidates(live: Live, _to: str | None) -> Candidates:
 
 
 def missing(live: Live, _old: str | None, new: str) -> str:
-    """Return the number of write sets that a node has yet to apply, as text; empty if they are few."""
+    """Return the number of write sets that a node has yet to apply, as text; empty if at most NEAR."""
     left = members(live)[new]["waiting"]
     return f"{left} write sets" if left > NEAR else ""
 

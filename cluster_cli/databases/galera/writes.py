@@ -22,6 +22,6 @@ def block(live: Live, nodes: Sequence[str]) -> None:
 
 
 def allow(live: Live, node: str) -> None:
-    """Let the server of a node take writes. With two sites, the node does that itself if its site is active."""
+    """Make a node's server writable. With two sites, do nothing: nodes of the active site do this themselves."""
     if pair_of(live.workspace.topology, live.name) is None:
         live.ask(node, "SET GLOBAL read_only = OFF")

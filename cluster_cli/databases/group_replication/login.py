@@ -16,7 +16,8 @@ def set_passwords(live: Live, node: str) -> None:
     """Set the replication passwords on a server outside its group, so that it can join and accept members.
 
     Role group_replication sets them in the same way. The statements are not written to the binary log, so the node
-    gets no transactions of its own. They go over standard input. Raises ClusterError with the server's message.
+    gets no transactions of its own. The statements are sent over standard input. Raises ClusterError with the
+    server's message.
     """
     paths = live.workspace.paths
     secret = Secrets.open(paths.secrets, paths.name).entry(

@@ -43,7 +43,7 @@ def primary(nodes: Mapping[str, Mapping[str, Any]]) -> str | None:
 
 
 def online_members(nodes: Mapping[str, Mapping[str, Any]]) -> list[str]:
-    """Return the online members of a group with a majority."""
+    """Return the nodes that are online members of a group that has a majority."""
     return [name for name, row in nodes.items() if takes_part(row)]
 
 

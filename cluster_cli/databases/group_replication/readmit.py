@@ -32,10 +32,10 @@ from cluster_cli.services.database.sql import PURGED_GTIDS_COMMAND
 from cluster_node.mysql.group import ONLINE, RECOVERING
 from cluster_node.mysql.gtid_sets import GtidSet, union
 
-# Errors of a server that is starting to join, and of one that already fetches changes.
+# MySQL's error messages if the server is starting to join its group, or is already fetching changes.
 ONGOING = ("START or STOP GROUP_REPLICATION is ongoing", "with a running replica io thread")
 JOIN_SECONDS = 86400.0  # the time limit for the whole join
-OUT_SECONDS = 180.0  # how long the server may run without being a member or recovering
+OUT_SECONDS = 180.0  # the time limit for a running server that is neither a member nor recovering
 PERIOD = 1.0
 LAST_ERRORS = (
     f"journalctl -u mysql -u {JOIN_UNIT} -n 40 --no-pager -o cat | "
@@ -136,7 +136,8 @@ def carry_out(live: Live, node: str, restored: RestoredPosition) -> None:
 def prepare(live: Live, node: str) -> None:
     """Set the replication passwords, and prevent a full copy.
 
-    An interrupted earlier attempt may still be joining. It already has these settings, so wait for it.
+    The server may still be joining because of an interrupted earlier attempt. That attempt has already made these
+    settings, so wait for the join.
     """
     deadline = time.monotonic() + OUT_SECONDS
     while True:

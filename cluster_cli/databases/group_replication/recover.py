@@ -1,4 +1,4 @@
-"""Find a node of a stopped MySQL group with all transactions, and start the group from it."""
+"""Start a stopped MySQL group from a node that has all transactions."""
 
 import time
 from collections.abc import Mapping

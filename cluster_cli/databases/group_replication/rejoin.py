@@ -75,7 +75,7 @@ def compare(live: Live, node: str) -> Comparison:
         hint = f"cluster exec -n {node} 'systemctl start mysql'; if it has no data: cluster up --only database"
         raise refused(f"the server of {node} does not answer", "its data cannot be compared:", hint, lines)
     own = own_transactions(nodes, node, alive)
-    if own:  # all nodes were asked at the same time: the others may have received these since
+    if own:  # check again: the other nodes may have received these transactions after they were queried
         own -= transactions_of_others(members(live), node, alive)
     donors = sorted((name for name in alive if name != node), key=lambda name: nodes[name]["role"] == "PRIMARY")
     donor = next(iter(donors), "")
@@ -150,7 +150,7 @@ def copy(live: Live, node: str, donor: str, kept: str) -> None:
 
 
 def replaced(inode: str) -> str:
-    """Return the shell command that waits until a copy has replaced the system tables with this inode."""
+    """Return the shell command that waits until a clone has replaced mysql.ibd. `inode` is the old file's."""
     return f"""for second in $(seq {RESTART_SECONDS}); do
         now=$({INODE}) && [ "$now" != {inode} ] && exit 0
         sleep 1

@@ -35,7 +35,7 @@ def move(live: Live, old: str | None, new: str) -> None:
     statement = f"SELECT group_replication_set_as_primary('{members(live)[new]['uuid']}', {RUNNING_SECONDS})"
     has_two_sites = pair_of(live.workspace.topology, live.name) is not None
     with writes_paused(live, old):
-        # The group refuses to move its primary while that replicates from the other site.
+        # The group refuses to change a primary that replicates from the other site, so stop that replication.
         live.ask(old, f"STOP REPLICA; {statement}" if has_two_sites else statement, ANSWER_SECONDS)
         if (after := primary(members(live))) != new:
             why = f"{after or 'no node'} is the primary"

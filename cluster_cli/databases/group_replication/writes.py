@@ -53,7 +53,7 @@ def allow(live: Live, node: str) -> None:
     """Make the primary and all future primaries writable.
 
     The current primary comes first, because only a writable primary can enable the member action. With two sites,
-    the nodes make their primary writable themselves.
+    do nothing: the nodes make their primary writable themselves.
     """
     if pair_of(live.workspace.topology, live.name):
         return

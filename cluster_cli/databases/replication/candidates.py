@@ -30,7 +30,7 @@ def lost_primary(live: Live, states: NodeStates) -> str:
 
 
 def comparable(states: NodeStates, old: str) -> dict[str, NodeState]:
-    """Return the nodes that can be compared: those that run, have data and follow the old primary or no node."""
+    """Return the nodes that can be compared: those that run, have data, and follow either `old` or nobody."""
     return {
         node: state
         for node, state in states.items()
@@ -42,8 +42,8 @@ def promotable(nodes: Mapping[str, NodeState], old: str) -> dict[str, NodeState]
     """Return those of the comparable nodes that can replace the old primary.
 
     A node that follows no node is an earlier primary that did not rejoin. It can have transactions that were lost
-    in that failover, and MariaDB has reused their sequence numbers since. So it only qualifies if it has
-    everything that the replicas received.
+    when it was replaced, and MariaDB has reused their sequence numbers since. So such a node only qualifies if it
+    has everything that the replicas received.
     """
     received = [state.latest_position for state in nodes.values() if state.follows == old]
     return {

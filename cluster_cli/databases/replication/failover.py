@@ -31,7 +31,7 @@ Candidates = Mapping[str, NodeState]
 
 
 def make_plan(live: Live, to: str | None, accept_loss: bool) -> Plan:
-    """Return the plan with the new primary. Raises ClusterError if writes could be lost without consent."""
+    """Return the plan with the new primary. Raises ClusterError on a risk of lost writes, unless `accept_loss`."""
     if to is not None:
         refuse_unknown(live, to)
     states = node_states(live)
@@ -80,11 +80,11 @@ def refuse_outdated(to: str | None, candidates: Candidates, lines: tuple[str, ..
 def refuse_loss(
     unknown: Sequence[str], missing: Sequence[str], lines: tuple[str, ...], *, accept_loss: bool, chosen: bool
 ) -> None:
-    """Raise ClusterError if writes could be lost without consent.
+    """Raise ClusterError if writes could be lost and the operator has not accepted that.
 
     Args:
         unknown: The nodes that cannot be compared, and so may have received more changes.
-        missing: Only if no node has all writes. Sentences that say what each node lacks.
+        missing: Sentences that say what each node lacks; empty if some node has all writes.
         lines: One line about the state of each node.
         accept_loss: Whether the operator gave --accept-loss.
         chosen: Whether the operator named the new primary.
@@ -132,8 +132,8 @@ def stop_replication(live: Live, old: str, candidates: Sequence[str]) -> dict[st
 def complete_node(live: Live, plan: Plan, received: Mapping[str, str], latest: str) -> str:
     """Return the node to promote, and make sure that it receives all changes up to the position `latest`.
 
-    If another node has received more than the planned one meanwhile, that node is promoted instead. But if that
-    node is delayed, or the operator named the planned one, the planned node fetches the missing changes.
+    If another node is ahead of the planned one by now, it is promoted instead. But if the node that is ahead is
+    delayed, or the operator named the planned node, the planned node fetches the missing changes and is promoted.
     """
     if not positions.distance(latest, received[plan.node]):
         return plan.node

@@ -39,7 +39,7 @@ def evidence(states: NodeStates) -> tuple[str, ...]:
 
 
 def writers(states: NodeStates) -> list[str]:
-    """Return the nodes that take writes. The primary of a site that follows another counts as such a node."""
+    """Return the nodes that take writes. With two sites, the primary of the passive site also counts."""
     return [node for node, state in states.items() if state and state.leads]
 
 
@@ -49,7 +49,7 @@ def fenced_primaries(states: NodeStates) -> list[str]:
 
 
 def most_followed(states: NodeStates) -> str | None:
-    """Return the node that most other nodes follow."""
+    """Return the node with the most replicas; None if no node has any."""
     followed = Counter(state.follows for state in states.values() if state and state.follows in states)
     return followed.most_common(1)[0][0] if followed else None
 

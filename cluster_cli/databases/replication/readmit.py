@@ -112,8 +112,8 @@ def primary_node(live: Live) -> tuple[str, NodeState]:
 def oldest_log(live: Live, node: str) -> tuple[str, str]:
     """Return (first position, first transaction) of a node's oldest binary log; each is empty if unknown.
 
-    They are read from the file, because a server whose writes wait for a replica does not answer questions about
-    logs.
+    They are read from the file, because the server does not answer queries about binary logs while its writes wait
+    for a replica.
     """
     answer = live.run(node, OLDEST_LOG, seconds=LOOK_SECONDS)
     position = logs.first_position(answer.out)

@@ -41,7 +41,7 @@ def compare(live: Live, node: str) -> Comparison:
     if state is None:
         raise refused(f"{node} does not answer", "its state is unknown:", f"see: cluster ssh {node}", lines)
     own = own_changes(state, history(states[primary]))
-    if own:  # all nodes were asked at the same time: the primary may have received these since
+    if own:  # check again: the primary may have logged these changes after it was queried
         own = own_changes(state, history(node_states(live)[primary] or states[primary]))
     source = donor(states, primary, node)
     return Comparison(
@@ -122,7 +122,7 @@ def carry_out(live: Live, plan: Plan) -> None:
 
 
 def set_delay(live: Live, node: str) -> None:
-    """Set the delay of a node that the topology delays."""
+    """Set the replication delay of a node, if the topology lists the node under `delayed`."""
     if node in live.database.delayed:
         step(live, node, "delay", seconds=90)
 

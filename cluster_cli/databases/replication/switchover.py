@@ -23,7 +23,10 @@ APPLY_SECONDS = 5  # the time limit for the new primary to catch up while no nod
 
 
 def candidates(live: Live, to: str | None) -> Candidates:
-    """Return the replicas that can be promoted. Raises ClusterError without a primary, or if all are delayed."""
+    """Return the replicas that can be promoted.
+
+    Raises ClusterError if there is not exactly one primary, or if `to` or all replicas are delayed.
+    """
     states = node_states(live)
     lines, now = evidence(states), writers(states)
     if len(now) != 1:
@@ -61,7 +64,7 @@ def position(state: NodeState | None) -> str:
 
 
 def missing(live: Live, old: str | None, new: str) -> str:
-    """Return the number of transactions that a node has yet to apply, as text; empty if they are few."""
+    """Return the number of transactions that a node has yet to apply, as text; empty if it has caught up."""
     states = node_states(live)
     left = missing_transactions(states, old or "", new)
     return f"{left} transactions" if left > NEAR or lag(states[new]) > 1 else ""
@@ -89,7 +92,7 @@ def lag(state: NodeState | None) -> float:
 
 
 def promote(live: Live, old: str, new: str, last: str) -> None:
-    """Promote the new primary. If it certainly failed, make the old one writable again."""
+    """Promote the new primary. If the promotion is known to have failed, make the old one writable again."""
     try:
         step(live, new, "promote", last or "''", str(APPLY_SECONDS), seconds=APPLY_SECONDS + 25)
     except ClusterError as error:
@@ -101,7 +104,7 @@ def promote(live: Live, old: str, new: str, last: str) -> None:
 
 
 def follow(live: Live, node: str, primary: str) -> None:
-    """Let a node follow the new primary, with its delay. `cluster up` does it for an unreachable node."""
+    """Let a node follow the new primary, with its delay. Only report a failure: `cluster up` repairs it later."""
     try:
         step(live, node, "follow", primary, seconds=90)
         if node in live.database.delayed:

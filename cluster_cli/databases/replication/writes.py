@@ -30,9 +30,9 @@ def block(live: Live, _nodes: Sequence[str]) -> None:
 
 
 def check_allow(live: Live) -> WriteState:
-    """Return the node that can take writes: one that already does, or else the one that most others follow.
+    """Return the node that can take writes: one that already does, or else the one with the most replicas.
 
-    Raises ClusterError if a node did not answer, or has changes that this one lacks.
+    Raises ClusterError if any node did not answer, or has changes that the chosen node lacks.
     """
     states = node_states(live)
     primary = next(iter(writers(states)), None) or most_followed(states)

@@ -29,7 +29,7 @@ def at_work(answers: Iterable[str]) -> Row | None:
 
 
 def at_work_here(lock: Path) -> Row | None:
-    """Return the run of this account and machine that holds the cluster's lock file; None if there is none."""
+    """Return the local run (this account and machine) that holds the cluster's lock file; None if none does."""
     with suppress(OSError, ValueError, KeyError, TypeError):
         owner = json.loads(lock.with_suffix(".owner.json").read_text())
         if owner["host"] == platform.node() and Path("/proc", str(owner["pid"])).exists():

@@ -29,8 +29,8 @@ def lock_lost(others: Mapping[str, Mapping[str, Any]]) -> ClusterError:
     """Return the error for a run that has lost its lock on the nodes.
 
     Args:
-        others: By node, the replies to a renewal which say that the lock is missing, or that another run holds it.
-            Empty if the lock expired without such a reply.
+        others: The replies of the nodes that refused a renewal, by node. Each says that the lock is missing, or
+            that another run holds it. Empty if the lock expired without such a reply.
     """
     owners = {owner_text(reply["owner"]): name for name, reply in others.items() if "owner" in reply}
     by = next(iter(owners), "")

@@ -53,7 +53,7 @@ class Lease:
         return f"{SOURCE}\nmain(json.loads({json.dumps(json.dumps({'action': action, **known, **more}))}))\n"
 
     def ask(self, hosts: Iterable[Host], action: str, connect_seconds: int = 10, **more: Any) -> dict[str, Reply]:
-        """Send a request to nodes in parallel. Return the replies, without the nodes that gave none."""
+        """Send a request to nodes in parallel. Return the replies by node; nodes that gave none are omitted."""
         text, options = self.request(action, **more), (f"ConnectTimeout={connect_seconds}",)
         limit = REPLY_SECONDS + more.get("seconds", 0) * (action == "end")
         answers = ssh.on_all(
@@ -110,10 +110,10 @@ class Lease:
             raise self.lost or lock_lost({})
 
     def release(self) -> dict[str, list[str]]:
-        """Release the lock. Return by node the commands that still run there; the node will kill them."""
+        """Release the lock. Return the commands that still run, by node. Each node will kill its own."""
         self.stop.set()
         if self.renewals:
-            self.renewals.join(5)  # a renewal that comes after the release would take the lock again
+            self.renewals.join(5)  # wait, because a renewal after the release would take the lock again
         hosts, self.hosts = self.hosts, ()
         replies = self.ask(hosts, "release", connect_seconds=3, seconds=END_SECONDS) if hosts else {}
         self.file.unlink(missing_ok=True)
@@ -141,7 +141,7 @@ def reply_in(out: str) -> Reply:
 def control_id(state: Path) -> str:
     """Return an id of this machine, account and state directory.
 
-    Only one run at a time can have it, because the state directory has its own lock.
+    Only one run at a time can have this id, because the state directory has its own lock.
     """
     machine = Path("/etc/machine-id")
     parts = (machine.read_text() if machine.exists() else "", platform.node(), str(state))
@@ -149,7 +149,7 @@ def control_id(state: Path) -> str:
 
 
 def lease_of(folder: Path) -> dict[str, str]:
-    """Return Ansible's environment variable for the lease of a run; empty if it has none."""
+    """Return the environment variable that tells Ansible a run's lease file; empty if the run has no lease."""
     file = folder / LEASE_FILE
     return {"CLUSTER_LEASE_FILE": str(file)} if file.exists() else {}
 

@@ -2,8 +2,8 @@
 
 The lock is a lease in a file in /run. All times are seconds since the node booted, including suspension
 (CLOCK_BOOTTIME, clock_gettime(2)). So the clocks of different machines are never compared, and setting the time
-has no effect. The name of an interrupted run stays in the file, and the next run first stops its remaining
-processes.
+has no effect. The name of an interrupted run stays in the file, so the next run can first stop the processes
+that the interrupted run left behind.
 """
 
 import fcntl
@@ -67,8 +67,8 @@ def renew(request: Row, file: TextIO, found: Row, now: float) -> Row:
     """Extend the lock.
 
     The lock is missing if the node restarted, or if another run took and released it meanwhile. A missing lock is
-    taken again only if the request sets `again`. The caller sets it when its lease cannot have expired, which
-    leaves a restart as the only explanation.
+    taken again only if the request sets `again`. The caller sets `again` if its lease cannot have expired,
+    because a restart is then the only explanation.
     """
     if found and found["run"] != request["run"]:
         return taken(found, now)

@@ -70,7 +70,7 @@ def written(found: Draft) -> str:
 
 
 def other_ports(document: Mapping[str, Any], machines: Sequence[Machine]) -> list[dict[str, object]]:
-    """Return the ports of other services, which the firewall would close.
+    """Return `firewall.open` entries for the ports of unmanaged services, so that the firewall keeps them open.
 
     Only nodes and open ports are parsed, so that errors in other parts of the topology do not matter.
     """

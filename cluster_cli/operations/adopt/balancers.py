@@ -13,9 +13,9 @@ from cluster_cli.operations.adopt.nginx.balancer import nginx_balancer
 from cluster_cli.operations.adopt.source import From, Left, SourceLine, plain, source_lines
 
 NAME = "edge"
-SECOND_NODE = "a virtual IP needs a second node; name its machine, too"
+SECOND_NODE = "a virtual IP needs a second node; give that machine to `cluster adopt`, too"
 NO_BALANCER = "a virtual IP belongs to a load balancer, and this machine has none"
-ONE_ENGINE = "a node runs one load balancer, and haproxy is already one"
+ONE_ENGINE = "a node runs one load balancer, and this node already runs haproxy"
 
 
 def found_on(machine: Machine, nodes: Mapping[str, str], shared: Sequence[str]) -> Balancer | None:

@@ -38,7 +38,7 @@ def not_managed(machines: Sequence[Machine]) -> Iterator[Left]:
 
 
 def topology_entries(machines: Sequence[Machine], nodes: Mapping[str, str]) -> Iterator[str]:
-    """Yield the entry of `databases` for each group, and for each primary with replicas. The primary is first."""
+    """Yield the entry of `databases` for each group, and for each primary with replicas (primary first)."""
     running = [each for each in machines if each.replication["version"]]
     groups: dict[str, list[Machine]] = {}
     for machine in running:

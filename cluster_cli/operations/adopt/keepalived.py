@@ -13,7 +13,7 @@ INSTANCE = frozenset(  # expressed by the topology, or set by the cluster
     [
         *("state", "interface", "virtual_router_id", "priority", "advert_int", "unicast_src_ip", "unicast_peer"),
         *("virtual_ipaddress", "version", "nopreempt", "garp_master_delay", "garp_master_repeat"),
-        *("garp_master_refresh", "track_script"),  # the scripts themselves are listed
+        *("garp_master_refresh", "track_script"),  # each `vrrp_script` block is checked separately
     ]
 )
 GLOBAL = frozenset(
@@ -82,7 +82,7 @@ def is_usual_check(block: Block) -> bool:
 
 
 def of_instance(node: str, block: Block, left: list[Left]) -> Iterator[Instance]:
-    """Yield the virtual IPs of a VRRP instance. Each gets its own instance; the first keeps the VRID."""
+    """Yield the virtual IPs of a VRRP instance. Each gets its own instance; only the first keeps the VRID."""
     own = [each for each in block.inner if each.words[0] == "track_interface"]
     for each in block.inner:
         if each.words[0] not in INSTANCE and each not in own:

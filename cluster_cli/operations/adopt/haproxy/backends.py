@@ -123,7 +123,7 @@ def health_check(section: Section, servers: list[Server], status: int | None) ->
     """Return the health check, and haproxy lines for a check that the topology cannot express.
 
     Without `http-check expect`, haproxy accepts all statuses from 200 to 399, but a topology expects exactly one.
-    In that case the topology gets `status`, the status of the last health check.
+    So if that line is missing, the topology expects `status`, the status of the last health check.
     """
     request, rules = section.last("option", "httpchk"), section.take("http-check")
     limit = section.last("timeout", "check")

@@ -109,7 +109,7 @@ def secure(found: Mapping[str, Any]) -> str:
 def without_unused(
     settings: dict[str, Any], names: Mapping[str, str], proxies: Sequence[Section], left: list[Left]
 ) -> list[Section]:
-    """Remove the backends that no frontend and no copied haproxy line names. Return their sections."""
+    """Remove the backends that are not used by any frontend or copied haproxy line. Return their sections."""
     used = used_backends(settings["frontends"], plain(settings.get("config", "")))
     for name in [name for name in settings["backends"] if name not in used]:
         del settings["backends"][name]

@@ -15,7 +15,7 @@ from cluster_cli.operations.adopt.names import renamed
 from cluster_cli.operations.adopt.source import CopyError, From, Left, OmitError
 
 HTTPS_PORT = 443
-RULES = ("http-request", "redirect", "tcp-request", "use_backend")  # they could answer requests before a redirect
+RULES = ("http-request", "redirect", "tcp-request", "use_backend")  # can handle a request before it is redirected
 PLAIN = ((), ("if", "!{", "ssl_fc", "}"), ("unless", "{", "ssl_fc", "}"))  # conditions that mean "without TLS"
 
 
@@ -41,7 +41,7 @@ class Surroundings:
 def frontends(section: Section, around: Surroundings, left: list[Left]) -> dict[str, dict[str, Any]]:
     """Return a frontend for each address and port of a section.
 
-    Raises CopyError if the topology cannot express it completely, and OmitError if no frontend would be left.
+    Raises CopyError if the topology cannot express the whole section, and OmitError if no frontend would be left.
     """
     found = distinct(list(binds(section)))
     if not found or not all(bind.port for bind in found):
@@ -78,7 +78,7 @@ def listening(
 def content(section: Section, around: Surroundings, left: list[Left]) -> tuple[dict[str, Any], dict[str, Any]]:
     """Return the fields of a frontend that forwards requests, and those of a frontend that redirects to HTTPS.
 
-    The second dictionary is empty if the section does not redirect requests without TLS.
+    The second dictionary is empty if the section does not redirect plain HTTP requests.
     """
     section, names = for_clients(section), around.backends
     mode, default = section.last("mode"), section.last("default_backend")
@@ -111,14 +111,14 @@ def for_clients(section: Section) -> Section:
 
 
 def target(section: Section, default: Line | None, names: Mapping[str, str]) -> From:
-    """Return the backend for requests that match no route. The value of the result is None if there is none."""
+    """Return the backend for requests that match no route. If there is none, the result's `value` is None."""
     if default:
         return From(names.get(default.words[1]), default.source)
     return From(names.get(section.name) if section.kind == "listen" else None, section.source)
 
 
 def is_redirect(line: Line) -> bool:
-    """Return whether a line redirects all requests without TLS to HTTPS."""
+    """Return whether a line redirects all plain HTTP requests to HTTPS."""
     words = line.words[1:] if line.words[0] == "http-request" else line.words
     rest = words[5:] if words[3:4] == ("code",) else words[3:]
     return words[:3] == ("redirect", "scheme", "https") and rest in PLAIN

@@ -35,7 +35,7 @@ def client_timeout(sections: Iterable[Section]) -> dict[str, From]:
 
 
 def is_http(section: Section) -> bool:
-    """Return whether a section is not in mode tcp, whose connections have longer timeouts."""
+    """Return whether a section is not in mode tcp. Sections in mode tcp usually have longer timeouts."""
     mode = section.copy().last("mode")
     return mode is None or mode.words[1] != "tcp"
 

@@ -1,4 +1,4 @@
-"""Tell the backend settings (for servers) from the frontend settings (for clients) of haproxy.
+"""Separate haproxy's backend settings (for servers) from its frontend settings (for clients).
 
 A `defaults` or `listen` section can have both kinds (haproxy's configuration manual, section 4.1).
 """

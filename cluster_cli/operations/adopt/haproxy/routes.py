@@ -1,4 +1,4 @@
-"""Convert haproxy's rules that choose a backend by host name to routes of the topology."""
+"""Convert haproxy's host-based `use_backend` rules to routes of the topology."""
 
 import re
 from collections.abc import Mapping

@@ -76,7 +76,7 @@ class Section:
         return own or [line for line in self.inherited if line.begins(*words)]
 
     def last(self, *words: str) -> Line | None:
-        """Remove the lines that begin with these words, and return the last one, which applies."""
+        """Remove the lines that begin with these words, and return the last one: it overrides the others."""
         found = self.take(*words)
         return found[-1] if found else None
 
@@ -106,7 +106,7 @@ def read(node: str, files: Mapping[str, str]) -> tuple[list[Section], list[Left]
 
 
 def lines(node: str, files: Mapping[str, str], unread: list[Left]) -> Iterator[Line]:
-    """Yield the lines that are not empty. Add those with an open quotation mark to `unread`."""
+    """Yield the lines that are not empty. Add those with an unclosed quotation mark to `unread`."""
     for path, text in files.items():
         for number, raw in enumerate(text.splitlines(), 1):
             source = SourceLine(node, path, number)

@@ -112,7 +112,7 @@ def timing(servers: Iterable[Server], limit: Line | None) -> dict[str, Any]:
 
 
 def duration(text: str) -> str:
-    """Return a haproxy time value as a duration of the topology. Without a unit, it is in milliseconds."""
+    """Convert a haproxy time value to a duration of the topology. A value without a unit means milliseconds."""
     if text.isdigit():
         return duration_text(int(text) or 1)
     return text if milliseconds(text) else "1ms"  # such as 500us
