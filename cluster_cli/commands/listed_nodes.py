@@ -11,8 +11,8 @@ from cluster_cli.operations.adopt.yaml_text import flow
 from cluster_cli.operations.machine_lists.read import read
 from cluster_cli.operations.machine_lists.topology import address, node
 from cluster_cli.operations.topology_change import Refusal, change
-from cluster_cli.render.node_edits.adding import add
-from cluster_cli.render.workspace import Workspace, command_line, short_path
+from cluster_cli.render.node_edits.adding import OWN_SSH, add
+from cluster_cli.render.workspace import Workspace, command_line
 from cluster_cli.topology.model import Topology
 
 
@@ -28,11 +28,9 @@ def add_listed(source: Path, wanted: Sequence[str], like: str | None, site: str 
     refuse_lab(workspace)
     if like:
         workspace.host(like)
-    settings = new_nodes(source, wanted, workspace.topology)
-    if not settings:
+    settings = new_nodes(source, wanted, workspace.topology, like)
+    if not settings:  # the topology is still applied, because the command may repeat one that failed
         click.echo(f"every machine of {source} is in {workspace.paths.topology}", err=True)
-        click.echo(f"next: cluster up {short_path(workspace)}", err=True)
-        return int(Exit.OK)
 
     def edited(text: str) -> str:
         similar = like
@@ -47,17 +45,30 @@ def add_listed(source: Path, wanted: Sequence[str], like: str | None, site: str 
     changed = change(workspace, list(settings), edited, refusal)
     result = Result("add", list(settings))
     carry_out(workspace, changed, options, result)
+    if not settings:
+        return finish(workspace, options, result, command_line(workspace, "status"), undo_label="to check it")
     return finish(workspace, options, result, undo=command_line(workspace, f"node remove {' '.join(settings)}"))
 
 
-def new_nodes(source: Path, wanted: Sequence[str], topology: Topology) -> dict[str, Mapping[str, str]]:
-    """Return the settings of the machines that are not in the topology. Print nodes that `source` lacks."""
+def new_nodes(
+    source: Path, wanted: Sequence[str], topology: Topology, like: str | None
+) -> dict[str, Mapping[str, str]]:
+    """Return the settings of the machines that are not in the topology. Print nodes that `source` lacks.
+
+    SSH settings that `source` does not have are copied from the node `like`.
+    """
     listed = read(source, wanted)
     names = {each.name.lower() for each in listed}
     if not wanted and (missing := [name for name in topology.nodes if name not in names]):
         click.echo(f"not in {source}, and kept: {', '.join(missing)}", err=True)
     new = [each for each in listed if each.name.lower() not in topology.nodes]
-    entries = {each.name.lower(): node(each, address(each), topology.ssh) for each in new}
+    copied = topology.nodes[like].ssh.model_dump(mode="json", exclude_none=True, exclude=OWN_SSH) if like else {}
+    entries = {
+        each.name.lower(): node(each, address(each), topology.ssh.model_copy(update=copied)) for each in new
+    }
+    if like and any("ssh" in entry for entry in entries.values()):
+        # Each node is added as a copy of the previous one, so it needs its own settings, even empty ones.
+        entries = {name: {**entry, "ssh": copied | entry.get("ssh", {})} for name, entry in entries.items()}
     return {name: {key: flow(value) for key, value in entry.items()} for name, entry in entries.items()}
 
 

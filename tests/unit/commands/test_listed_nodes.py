@@ -7,6 +7,7 @@ import pytest
 from click.testing import CliRunner, Result
 
 from cluster_cli.base.errors import ClusterError
+from cluster_cli.commands import node_changes
 from cluster_cli.commands.main import Session, cluster
 from cluster_cli.render.load import load
 
@@ -68,3 +69,25 @@ def test_a_list_that_is_missing_or_empty_changes_nothing(office: Path) -> None:
 def test_a_lab_creates_its_own_nodes(office: Path) -> None:
     (office / "topology.yml").write_text("name: office\nprovider: podman\nnodes: {web1: {}}\n")
     assert "a lab creates its own nodes" in str(add(office).exception)
+
+
+def test_ssh_settings_that_the_list_lacks_are_copied_from_the_like_node(office: Path) -> None:
+    (key := office / "key").touch(0o600)
+    (office / "topology.yml").write_text(TOPOLOGY.replace("10.0.0.1}", f"10.0.0.1, ssh: {{key: {key}}}}}"))
+    (office / "hosts.ini").write_text(
+        "web2 ansible_host=10.0.0.2 ansible_user=deploy\nweb3 ansible_host=10.0.0.3\n"
+    )
+    assert add(office, "--like", "web1").exit_code == 0
+    found = {
+        name: each.ssh.model_dump(exclude_none=True) for name, each in load(office / "topology.yml").nodes.items()
+    }
+    assert (found["web2"], found["web3"]) == ({"user": "deploy", "key": str(key)}, {"key": str(key)})
+
+
+def test_a_repeated_command_applies_the_topology(office: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    assert add(office).exit_code == 0
+    applied = []
+    monkeypatch.setattr(node_changes, "apply_topology", lambda *given: applied.append(given))
+    words = ["node", "add", "--inventory", str(office / "hosts.ini"), "-C", str(office), "-o", "json"]
+    done = CliRunner().invoke(cluster, words, obj=Session())
+    assert (done.exit_code, len(applied), json.loads(done.stdout)["nodes"]) == (0, 1, [])
