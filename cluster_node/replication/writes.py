@@ -15,6 +15,7 @@ from cluster_node.replication import paths, service, two_sites
 from cluster_node.replication.catch_up import catch_up
 from cluster_node.replication.connections import end_sessions
 from cluster_node.replication.engines import engine
+from cluster_node.replication.settings import read_settings
 
 GRACE_SECONDS = 1.0  # time that running statements get to finish when writes are stopped
 CLOSE_SECONDS = 8
@@ -31,7 +32,10 @@ def create() -> None:
 
 def adopt() -> dict[str, str]:
     """Accept writes with the data that the server had before `cluster` managed it. No replica is awaited yet."""
-    if not engine().is_configured(service.connect()):
+    server = service.connect()
+    # A primary in use often has the cluster's replication settings already, but never its certificate.
+    has_certificate = server.value("SELECT @@ssl_cert") == f"{read_settings().certificate}/cert.pem"
+    if not (has_certificate and engine().is_configured(server)):
         service.restart()
     open_unless_fenced(service.wait_until_answers())
     return {}

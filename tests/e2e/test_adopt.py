@@ -73,6 +73,7 @@ class Writer(Poller):
                 database="shop",
                 connect_timeout=1,
                 autocommit=True,
+                ssl_disabled=True,
             ) as connection:
                 return bool(connection.cursor().execute("INSERT INTO orders (text) VALUES ('one')"))
         except pymysql.MySQLError as error:
@@ -154,6 +155,7 @@ def hand_over_database(found: Machines, office: Path) -> None:
         assert found.run(name, f"{stop} && mv /var/lib/mysql /var/lib/mysql.old").returncode == 0
     path = office / "topology.yml"
     text = re.sub(r"^# (databases:|  \w+: \{)", r"\1", path.read_text(), flags=re.MULTILINE)
+    assert "\ndatabases:" in text, text
     path.write_text(text.partition("\nfirewall:")[0] + "\n")  # it has only the ports of the database
     done = cluster("up", office, "--replace-services", timeout=1500)
     assert done.code == 0, done

@@ -31,7 +31,7 @@ def report() -> "dict[str, object]":
     for number, client in enumerate(CLIENTS):
         version = answer(client, "SELECT VERSION()", "-BN").strip()
         if version and ("MariaDB" in version) == (number == 0):
-            status = answer(client, REPLICATION[number] + r"\G")
+            status = answer(client, REPLICATION[number], "--vertical")
             cluster = answer(client, CLUSTER[number], "-BN").split("\t")
             sources = re.findall(r"^\s*(?:Master|Source)_Host: (\S+)", status, re.MULTILINE)
             return {"version": version, "sources": sources, "cluster": cluster[-1].strip()}
