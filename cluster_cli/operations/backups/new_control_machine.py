@@ -50,7 +50,7 @@ def ask(destination: str, ssh_key: Path | None) -> Answer:
             *("-o", f"UserKnownHostsFile={home}/known_hosts", "-o", "StrictHostKeyChecking=accept-new"),
             *("-o", "PasswordAuthentication=no", "-o", "KbdInteractiveAuthentication=no"),
             *("-o", "ConnectTimeout=10", "-o", "LogLevel=ERROR", "-T"),
-            *(("-i", str(ssh_key)) if ssh_key else ()),
+            *(("-i", str(ssh_key), "-o", "IdentitiesOnly=yes") if ssh_key else ()),
         ]
         command = "sh -c " + quoted(AS_ROOT.format("python3 -I -"))
         done = subprocess.run(
