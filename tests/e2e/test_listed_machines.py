@@ -15,6 +15,7 @@ from .support.client import Load
 from .support.command import Done, cluster, wait_for
 from .support.data_tier import only_in_drills
 from .support.machines import Machines
+from .support.removed import search
 from .test_drains import slow_get
 
 pytestmark = only_in_drills
@@ -120,6 +121,11 @@ def test_the_holder_of_the_address_is_removed(site: Site) -> None:
     print(f"removed: {sum(load.good.values())} pages, {len(load.bad)} failed")
     assert not load.bad
     assert not site.machines.run("one", "pgrep 'haproxy|keepalived|nginx'").stdout
+    assert not site.machines.run("one", "ls -A /etc/cluster /var/lib/cluster; nft list tables").stdout
+    traces = {
+        name: site.machines.run(name, search([site.machines.addresses["one"]])).stdout for name in ("two", "three")
+    }
+    assert not any(traces.values()), traces
     assert_converged(site.folder)
 
 

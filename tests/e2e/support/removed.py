@@ -1,6 +1,6 @@
 """A check that the remaining nodes no longer know removed ones."""
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from contextlib import contextmanager
 
 from ..conftest import Stack
@@ -11,6 +11,12 @@ def addresses(stack: Stack) -> set[str]:
     return {host.address for host in stack.workspace.inventory.hosts}
 
 
+def search(addresses: Iterable[str]) -> str:
+    """Return a shell command that searches /etc and the firewall rules for the addresses."""
+    grep = f"grep -wF {' '.join(f'-e {address}' for address in addresses)}"
+    return f"{grep} -rIs /etc; nft list ruleset | {grep}; true"
+
+
 @contextmanager
 def leaving_no_trace(stack: Stack) -> Iterator[None]:
     """Check that no file in /etc and no firewall rule names the address of a node that the block removes."""
@@ -18,7 +24,5 @@ def leaving_no_trace(stack: Stack) -> Iterator[None]:
     yield
     gone = before - addresses(stack)
     assert gone
-    search = f"grep -wF {' '.join(f'-e {address}' for address in gone)}"
-    command = f"{search} -rIs /etc; nft list ruleset | {search}; true"
-    found = {node: stack.on(node, command) for node in stack.workspace.topology.nodes}
+    found = {node: stack.on(node, search(gone)) for node in stack.workspace.topology.nodes}
     assert not any(found.values()), found
