@@ -27,8 +27,10 @@ __redis_failover_timeout_ms: 5000
 # A primary that has lost its replicas refuses writes after this time. It must not exceed __redis_down_after_ms.
 __redis_max_lag_seconds: 3
 
-# Size of the replication backlog: a tenth of the memory limit, but at least 64 MiB.
-__redis_backlog_bytes: "{{ [64, redis_memory_megabytes // 10] | max * 1048576 }}"
+# Size of the replication backlog: a tenth of the memory limit, but at least 64 MiB. The backlog counts towards that
+# limit, so it never gets more than a quarter of it.
+__redis_backlog_bytes: >-
+  {{ [[64, redis_memory_megabytes // 10] | max * 1048576, redis_memory_megabytes * 1048576 // 4] | min }}
 
 __redis_user: cluster
 __redis_watcher: cluster_watcher
