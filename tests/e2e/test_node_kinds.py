@@ -49,7 +49,7 @@ monitoring: {nodes: [ops1]}
 logs: {nodes: [ops1], queue: 64m}
 backup: {nodes: [ops1], files: {hosts: {nodes: [lb1], paths: [/etc/hosts]}}}
 """
-PAUSE = 1.0  # seconds between two writes of each of the 16 writers
+PAUSE = 0.3  # seconds between two writes of each of the 16 writers
 LONGEST_GAP = 4.0
 
 
@@ -87,6 +87,7 @@ def clients_of(stack: Stack) -> Iterator[None]:
     try:
         with Load(ADDRESS, pause=0.2) as load, Writers(ADDRESS, PORT, login(stack), pause=PAUSE) as cache:
             yield
+            cache.go_on(32)
     finally:
         written = share.written("lb1")
     lost = cache.lost()
@@ -108,6 +109,7 @@ def change(stack: Stack, *commands: str) -> None:
         (etcd,) = coordination.under([coordination.Service(stack, "locks", "lb1")], all_commands, PAUSE)
         print(f"etcd: {etcd.acknowledged} writes, gap {etcd.gap:.1f} s, {etcd.summary}")
         assert etcd.good, etcd.summary
+        assert etcd.gap < LONGEST_GAP
     again = cluster("up", stack.folder, "--no-verify", "-o", "json")
     assert (again.code, again.json["changed"]) == (0, 0), again
 

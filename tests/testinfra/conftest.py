@@ -97,8 +97,10 @@ def pytest_collection_finish(session: pytest.Session) -> None:
     questions: dict[tuple[str, str, str], Call] = {}
     for module in {item.module for item in session.items}:  # type: ignore[attr-defined]
         role = role_of(Path(module.__file__))
+        everywhere = session.config.cluster_nodes is None  # type: ignore[attr-defined]
+        unused = () if everywhere else getattr(module, "NEED_ALL_NODES", ())
         for host in nodes_of(session.config, role):
-            collected = getattr(module, "COLLECT", {}).items()
+            collected = [row for row in getattr(module, "COLLECT", {}).items() if row[0] not in unused]
             asked = {f"{role}/{name}": each(host) if callable(each) else each for name, each in collected}
             questions_by_node.setdefault(host.name, {}).update(asked)
             for name, question in getattr(module, "ASK", {}).items():

@@ -51,6 +51,7 @@ COLLECT = {
     "secrets": f"stat -c '%U %G %a' {SHIPPING}/secrets.json",
     "calls": relp_client.ask(SENDER, "/etc/cluster/certificates/logs"),
 }
+NEED_ALL_NODES = ("received",)  # questions that are not asked if only some nodes are verified
 
 
 def test_rsyslog_runs_with_a_valid_configuration(node, observed):

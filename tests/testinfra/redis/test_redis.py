@@ -93,7 +93,8 @@ def test_sentinels_agree_and_have_a_majority(node, inventory, observed, observed
     if has_sentinel(node):
         assert observed["majority"].rc == 0, observed["majority"].stderr
     same = [each for each in inventory.group("redis") if each.vars["redis_cache"] == node.vars["redis_cache"]]
-    assert len({answer(observed_on(each.name)["client"])["primary"] for each in same}) == 1
+    verified = [found for each in same if (found := observed_on(each.name))]
+    assert len({answer(each["client"])["primary"] for each in verified}) == 1
 
 
 def test_settings_are_readable_by_the_service_only(node, observed):
