@@ -72,7 +72,7 @@ def up(
 ) -> Outcome:
     """Apply the topology and verify it.
 
-    The lab's nodes are always created. If `only` is just "lab", nothing else is done. Raises ClusterError if
+    Missing lab nodes are always created. If `only` is just "lab", nothing else is done. Raises ClusterError if
     nothing could be done. Other failures, such as a failed task or an unreachable node, are in the outcome.
 
     Args:
@@ -80,7 +80,7 @@ def up(
         nodes: The nodes to change. If it is empty, all are changed.
         verifying: Whether to verify the nodes at the end.
         reached: A function that is called with the reachable nodes before any role is applied.
-        consent: Which services in use may be replaced.
+        consent: The user's permission to replace services that are in use.
         to_remove: Nodes that are no longer in the topology. They are removed after the others have taken over.
         full: Whether to apply every role, even those whose inputs have not changed since the last run.
         may_delete: Whether a stopped lab node that cannot be started again may be re-created, which deletes its
@@ -132,7 +132,7 @@ def up(
             outcome.verified = verify_run(run, some, roles)
     if outcome.converged.failed or (outcome.verified and not outcome.verified.ok):
         forget(run, reachable)
-    else:  # a node that was unreachable during the run lacks roles, even if it answers again
+    else:  # do not record nodes that were unreachable during the run: they lack roles, even if they answer now
         whole = [name for name in reachable if name not in outcome.converged.unreachable]
         record(run, work, stages, whole, changed=outcome.converged.changed > 0)
     return outcome
@@ -166,7 +166,7 @@ def apply(
 
 
 def replace_services(run: Run, replaced: Sequence[Replaced], consent: Consent) -> None:
-    """Report services in use that will be replaced. Raises ServicesInUseError without consent."""
+    """Report services in use that will be replaced. Raises ServicesInUseError if the user did not consent."""
     require(consent, replaced)
     for each in replaced:
         run.emit(Step(EXISTING, each.consequence, each.node, keep=True))

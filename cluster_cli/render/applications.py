@@ -8,7 +8,7 @@ from cluster_cli.topology.walks import backends
 
 
 def application_backends(topology: Topology) -> frozenset[str]:
-    """Return the names of the backends whose health check an application answers."""
+    """Return the names of the backends whose health check is answered by an application."""
     managed = {
         (each.node, each.port) for each in cluster_of(topology).managed_listeners() if each.protocol == "tcp"
     }

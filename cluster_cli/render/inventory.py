@@ -43,7 +43,7 @@ class Inventory:
 
     @cached_property
     def shared(self) -> Vars:
-        """Return the variables with the same value on all hosts. Lists and maps must be the same object."""
+        """Return the variables with the same value on all hosts. Lists and maps are compared by identity."""
         variables = dict(self.hosts[0].vars) if self.hosts else {}
         for host in self.hosts[1:]:
             for name in [

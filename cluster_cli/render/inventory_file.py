@@ -60,5 +60,5 @@ class Lists:
         return self._mark(f"{{{{ {LISTS}[{position}] }}}}")
 
     def variables(self) -> Vars:
-        """Return the variable with the lists; none if there are no long lists."""
+        """Return the variable that holds the long lists, or an empty dict if there are none."""
         return {LISTS: [entries for _, entries in self._known.values()]} if self._known else {}

@@ -54,7 +54,7 @@ def find(cluster: str | Path) -> Path:
 
 
 def load(path: Path) -> Topology:
-    """Return the valid topology in `path`. The files that it names exist.
+    """Return the valid topology in `path`, after checking that the files it names exist.
 
     Raises TopologyError with all problems, or ClusterError if the file cannot be read.
     """
@@ -67,7 +67,7 @@ def load(path: Path) -> Topology:
 
 
 def parse(text: str, path: Path = Path(FILE_NAME)) -> Topology:
-    """Return the valid topology in `text`. `path` is only for messages. The files that it names are not read."""
+    """Return the valid topology in `text`, without reading the files it names. `path` is only for messages."""
     return validated(text, path, lambda _: iter(()))
 
 
@@ -135,7 +135,8 @@ def in_file_order(
 def common_path(path: FieldPath) -> FieldPath:
     """Return the path of a node's setting without the node's name.
 
-    Many nodes can get a setting from one line, through a range or node_defaults. Its problem is then shown once.
+    Many nodes can get a setting from one line, through a range or node_defaults. With a common path, a problem in
+    that line is shown only once.
     """
     if path[:1] == ("node_defaults",):
         return ("nodes", *path[1:])

@@ -27,7 +27,7 @@ from cluster_cli.topology.model import Topology
 from cluster_cli.topology.monitoring import CRITICAL, Monitoring
 
 PATH = "/consoles/index.html"
-ANY_NODE = "ANY-NODE"  # a placeholder that cannot be the name of a node, because those are in lower case
+ANY_NODE = "ANY-NODE"  # a placeholder; it cannot clash with node names, which are in lower case
 HOUR, SLOT = 3600, 120  # seconds: the time range of the charts, and of one bar
 SOONEST = 5  # minimum interval in seconds at which browsers reload the page
 FIGURES = (
@@ -38,7 +38,7 @@ FIGURES = (
 )
 RUN_STARTS = "max by (run, verb, about, who, result) (cluster_run_started_timestamp_seconds)"
 RUNS = f"sort_desc(topk({RECENT_RUNS}, {RUN_STARTS}))"
-# The column of the table of backups for each kind of backup job. "fetch" is for binary logs, and "proof" for the
+# Maps each kind of backup job to its column in the backup table. "fetch" is for binary logs, and "proof" for the
 # restore test.
 COLUMNS = {"copies": "copy", "files": "copy", "own": "copy", "binlogs": "fetch", "proof": "proof"}
 Row = dict[str, Any]
@@ -86,7 +86,7 @@ def page(topology: Topology, monitoring: Monitoring, inventory: Inventory, node:
 
 
 def pages(topology: Topology, monitoring: Monitoring, inventory: Inventory) -> dict[str, str]:
-    """Return the page of each monitoring node. They differ only in the name of the node."""
+    """Return the page of each monitoring node. The pages differ only in the name of the node."""
     text = page(topology, monitoring, inventory, ANY_NODE)
     return {node: text.replace(ANY_NODE, node) for node in monitoring.nodes}
 
@@ -165,7 +165,7 @@ def database_rows(topology: Topology) -> Iterator[Row]:
 
 
 def writers(name: str, database: Database) -> str:
-    """Return the query for the nodes that take writes; for Galera, the one that the load balancers chose."""
+    """Return the query for the nodes that take writes. For Galera, that is the node the load balancers chose."""
     writable = f'cluster_database_writable{{database="{name}"}} == 1'
     if database.mode != "galera" or not database.through:
         return writable

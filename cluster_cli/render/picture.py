@@ -47,7 +47,7 @@ def picture(topology: Topology, inventory: Inventory) -> Picture:
 
 
 def tiers(topology: Topology, inventory: Inventory) -> Iterator[Tier]:
-    """Yield groups of nodes with titles. Nodes without a group are under the title Nodes."""
+    """Yield groups of nodes with titles. Nodes that are in no other group get the title "Nodes"."""
     drawn: set[str] = set()
 
     def tier(title: str, names: tuple[str, ...]) -> Tier:
@@ -101,12 +101,12 @@ def edges(balancer: LoadBalancer) -> Iterator[EdgeView]:
 
 
 def endpoints(topology: Topology, inventory: Inventory) -> tuple[Endpoint, ...]:
-    """Return the addresses of all frontends, and of web services without a load balancer."""
+    """Return the addresses of all frontends, and of web services that are not behind a load balancer."""
     return (*frontend_endpoints(topology, inventory), *web_endpoints(topology, inventory))
 
 
 def frontend_endpoints(topology: Topology, inventory: Inventory) -> Iterator[Endpoint]:
-    """Yield the addresses of frontends: on the virtual IPs, or on the load balancer's nodes if it has none."""
+    """Yield the addresses of frontends: on the virtual IPs, or else on the load balancer's nodes."""
     for name, balancer in topology.load_balancers.items():
         vips = [str(vip.address) for vip in balancer.virtual_ips]
         hosts = vips or [client_address(inventory.host(node)) for node in balancer.nodes]

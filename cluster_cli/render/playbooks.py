@@ -1,4 +1,4 @@
-"""Playbooks of the user as stages among those of the cluster."""
+"""Insert the user's playbooks as stages between the built-in stages."""
 
 import re
 from collections.abc import Iterator
@@ -39,7 +39,7 @@ def all_stages(topology: Topology, path: Path) -> tuple[Stage, ...]:
 
 
 def with_playbooks(inventory: Inventory, topology: Topology) -> Inventory:
-    """Return the inventory with a role for each playbook on the nodes on which it may run."""
+    """Return the inventory with one role per playbook, assigned to the nodes that the playbook is allowed on."""
 
     def own(node: str) -> tuple[str, ...]:
         return tuple(name for name, each in topology.playbooks.items() if not each.nodes or node in each.nodes)
@@ -63,7 +63,7 @@ def misplaced_playbooks(topology: Topology) -> Iterator[Problem]:
 
 
 def unusable_playbooks(topology: Topology, path: Path) -> Iterator[Problem]:
-    """Report playbook files that are missing or invalid, or that name unknown hosts. `path` is the topology."""
+    """Report playbook files that are missing or invalid, or name unknown hosts. `path` is the topology file."""
     known = {"all", "ungrouped", "localhost", "127.0.0.1", *ROLES, *topology.nodes}
     for name, playbook in topology.playbooks.items():
         at, file = ("playbooks", name, "file"), resolve_path(path, playbook.file)

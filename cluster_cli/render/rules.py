@@ -1,4 +1,4 @@
-"""All rules on topologies: those of each service, and those on the declarations of all services."""
+"""All validation rules for topologies: each service's own rules, and the rules that span all services."""
 
 from collections.abc import Iterator
 
@@ -59,7 +59,7 @@ def copied_with_snapshots(topology: Topology) -> Topology:
 
 
 def replaced_by_snapshots(topology: Topology) -> Iterator[Problem]:
-    """Report file sets with the name of a service that is backed up."""
+    """Report file sets that have the same name as a backed-up service."""
     for each in declared_snapshots(topology):
         if topology.backup and each.name in topology.backup.files:
             path: FieldPath = ("backup", "files", each.name)

@@ -13,7 +13,7 @@ from cluster_cli.topology.site_pairs import balancers_of, pairs
 
 @dataclass(frozen=True)
 class SiteRisk:
-    """A service that has too few nodes without one site.
+    """A service that would have too few nodes if one site failed.
 
     Attributes:
         service: The kind and name of the service, for example "database main".
@@ -34,11 +34,11 @@ class SiteRisk:
 
 
 def site_risks(topology: Topology) -> list[SiteRisk]:
-    """Return each service that would stop with a site, once per site. Empty if there are fewer than two sites."""
+    """Return, for each site, the services that would stop if it failed. Empty with fewer than two sites."""
     sites = sorted({node.site for node in topology.nodes.values() if node.site})
     if len(sites) < 2:
         return []
-    # A service can have several groups of nodes. The last one has its voters, which explain the most.
+    # A service can have several groups of nodes. Keep the last group: it has the voters, so it explains the most.
     found = {(risk.site, risk.service): risk for site in sites for risk in risks_of(topology, site)}
     return list(found.values())
 
@@ -59,7 +59,8 @@ def risks_of(topology: Topology, site: str) -> Iterator[SiteRisk]:
 def counterparts(topology: Topology) -> Iterator[tuple[str, str]]:
     """Yield each service that has a counterpart at another site, with that counterpart.
 
-    These are the sites of a database, and their load balancers if they serve only databases with two sites.
+    The two sites of a database are counterparts. So are the load balancers of these sites, if they serve only
+    databases with two sites.
     """
     paired = {f"{name}-{kind}" for name in pairs(topology) for kind in (WRITE, READ)}
     for pair in pairs(topology).values():

@@ -17,8 +17,8 @@ class Stage:
     """A stage with a playbook of the same name, which applies roles to the nodes that have them.
 
     Attributes:
-        title: The names of the stage's plays must begin with it. All stages run in one Ansible process, and the
-            title is how its events are assigned to stages.
+        title: The prefix that the names of the stage's plays must have. All stages run in one Ansible process, so
+            events are assigned to stages by this prefix.
         may_fail: Whether the run continues after a failure in this stage. The run still ends as failed.
         together: Whether the stage's nodes decide jointly which of them starts first.
         file: Only for a playbook of the user: its path.
@@ -65,7 +65,7 @@ def stages_for(
 def selected_stages(
     groups: set[str], only: Sequence[str], all_stages: Sequence[Stage] = STAGES
 ) -> tuple[Stage, ...]:
-    """Return the stages from `all_stages` that `--only` selects; all that are needed if `only` is empty.
+    """Return the stages from `all_stages` that `--only` selects. If `only` is empty, return all needed stages.
 
     Raises ClusterError (exit 2) if a selected stage does not exist, or if the topology needs none of them.
     """

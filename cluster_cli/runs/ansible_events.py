@@ -108,7 +108,7 @@ class Translator:
 
 
 def stage_of(play: str) -> Stage | None:
-    """Return the stage of a play: the name of the play begins with the title of the stage."""
+    """Return the stage whose title is a prefix of the play's name."""
     return next((stage for stage in (*STAGES, REMOVE) if play.startswith(stage.title)), None)
 
 

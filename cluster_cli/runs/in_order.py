@@ -1,7 +1,7 @@
 """Run the stages of the cluster and the playbooks of the user in their order.
 
-Consecutive stages of the cluster share one Ansible process. Each playbook has its own, so that its variables,
-plugins and settings do not affect the roles of the cluster.
+Consecutive stages of the cluster share one Ansible process. Each playbook has its own process, so that its
+variables, plugins and settings do not affect the roles of the cluster.
 """
 
 from collections.abc import Iterator, Sequence

@@ -18,7 +18,7 @@ from cluster_cli.runs.leftovers import kill_leftovers
 
 @contextmanager
 def held(path: Path, verb: str) -> Iterator[None]:
-    """Hold the cluster's lock. Raises ClusterError (exit 75) with the owner and age of the lock if it is taken.
+    """Hold the cluster's lock. If it is taken, raise ClusterError (exit 75) with its owner and age.
 
     The lock is flock(2): it ends with the process that holds it, so there are no stale locks. Processes that a
     killed run left on this machine are stopped first.

@@ -25,7 +25,7 @@ SCHEMA_VERSION = 1
 
 @dataclass
 class Outcome:
-    """The result of a run: that of Ansible, that of the verification, and the unreachable nodes."""
+    """The result of a run: Ansible's result, the verification's result, and the unreachable nodes."""
 
     converged: Converged = field(default_factory=Converged)
     verified: Verified | None = None
@@ -46,7 +46,7 @@ class Outcome:
 
     @property
     def done(self) -> bool:
-        """Whether the run finished on all nodes. Failures in stages that no other stage needs do not count."""
+        """Whether the run finished on all nodes. A failure in a stage with `may_fail` does not count."""
         return not (self.converged.stopped or self.unreachable or self.converged.unreachable)
 
 
@@ -116,7 +116,7 @@ def errors(outcome: Outcome, run: RunDir, cluster: str) -> list[ClusterError]:
 def failed_task(task: TaskEnded, run: RunDir, cluster: str) -> ClusterError:
     """Return the error for a failed task, with the module's message and the command to repeat only that stage.
 
-    If the nodes of the stage decide jointly which of them starts first, the command repeats it on all nodes.
+    If the nodes of the stage decide jointly which of them starts first, the command covers all nodes.
     """
     alone = "" if task.stage in TOGETHER else f" --node {task.node}"
     return ClusterError(

@@ -1,4 +1,4 @@
-"""Ansible's settings for a playbook of the user, which runs as with plain Ansible."""
+"""The settings that make a user's playbook run as it would with plain Ansible."""
 
 import os
 from dataclasses import dataclass

@@ -30,7 +30,7 @@ from cluster_cli.security.secrets.store import Secrets
 
 KEEP_DAYS, KEEP_RUNS = 90, 20
 CONTACT = "contact"  # the stage in which a run contacts and locks the nodes
-CHANGES_NOTHING = ("plan", "verify")  # these commands do not start during another run, but do not block one
+CHANGES_NOTHING = ("plan", "verify")  # these commands check the nodes' locks, but do not take them
 
 
 @dataclass
@@ -67,7 +67,7 @@ class Run:
 
     @contextmanager
     def stage(self, name: str, title: str) -> Iterator[None]:
-        """Report a stage without Ansible: its start, duration and failure.
+        """Report the start, duration and failure of a stage that does not use Ansible.
 
         Raises ClusterError (exit 75) if the run has lost its lock on the nodes.
         """
@@ -95,7 +95,7 @@ class Run:
         return "look" if self.folder.verb in CHANGES_NOTHING else "take"
 
     def tell(self, node: str, text: str) -> None:
-        """Report what first contact is waiting for."""
+        """Report what the stage `contact` is waiting for."""
         self.emit(Step(CONTACT, text, node, keep=True))
 
     def unlock_nodes(self) -> None:
@@ -131,7 +131,7 @@ def recorded(
     code, and is raised again.
 
     Args:
-        unsealed: Whether the run needs no secrets. They are then not read, so their key may be missing.
+        unsealed: Whether the run needs no secrets. They are then not read, so their key is not required.
         locked: Whether to hold the lock. A run that changes nothing does not need it.
     """
     state = workspace.paths.state
@@ -175,7 +175,7 @@ def stored_on_nodes(workspace: Workspace) -> Iterator[None]:
     try:
         yield
     finally:
-        if not isinstance(sys.exception(), KeyboardInterrupt):  # the next run also stores this one
+        if not isinstance(sys.exception(), KeyboardInterrupt):  # after Ctrl-C, leave the storing to the next run
             for node, why in last_runs.store_on_nodes(workspace).items():
                 click.echo(f"{node or 'monitoring'}: this run was not recorded: {why}", err=True)
 
@@ -213,7 +213,7 @@ class Link:
 def recorded_in_history(
     workspace: Workspace, verb: str, run: str, arguments: Mapping[str, object]
 ) -> Iterator[Link]:
-    """Write to the history that a run starts, before it does anything, and that it ended."""
+    """Record the start of a run in the history before the block runs, and its end afterwards."""
     path, began = chain.history_path(workspace.paths.state), monotonic()
     facts = {
         "run": run,

@@ -31,8 +31,9 @@ from cluster_cli.security.secrets.redact import NO_SECRETS, Redactor
 
 FORKS = 25
 KEPT_LINES = 200
-# Ansible checks the variables of each role in a task with the tag `always`. These are a fifth of all tasks,
-# and the variables come from a validated topology. Facts are still gathered: that task has the tags of its play.
+# Ansible checks the variables of each role in a task with the tag `always`. Skip these checks: they are a
+# fifth of all tasks, and the variables come from a validated topology. Facts are still gathered, because fact
+# gathering has the tags of its play.
 WITHOUT_ARGUMENT_CHECKS = "--skip-tags=always"
 
 
@@ -127,7 +128,7 @@ class Output:
                 self._file.write(said + "\n")
 
     def last(self) -> str:
-        """Return the last errors or lines, for a run that ended without an event that explains it."""
+        """Return the last errors or lines. They are shown when Ansible fails and no event says why."""
         lines = [line.strip() for line in self._lines if line.strip()]
         errors = [line for line in lines if "ERROR" in line]
         return "\n".join((errors or lines)[-6:]) or "Ansible ended without a message"
@@ -172,7 +173,7 @@ def run_ansible(
     def cancelled() -> bool:
         if brake.at_once:
             supervised.stop()
-        return False  # ansible-runner would kill a process group, which does not contain Ansible's workers
+        return False  # on True, ansible-runner would kill only a process group, and miss Ansible's workers
 
     runner = init_runner(
         private_data_dir=str(data),

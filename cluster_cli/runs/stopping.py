@@ -11,7 +11,7 @@ from types import FrameType
 from cluster_cli.base.events import Event, Step
 from cluster_cli.runs.interruption import leave_terminal, replaced
 
-UNATTENDED_SECONDS = 20  # time for the current task after SIGTERM or SIGHUP, which are sent only once
+UNATTENDED_SECONDS = 20  # time limit for the current task after SIGTERM or SIGHUP, as no second signal follows
 
 
 @dataclass

@@ -3,8 +3,8 @@
 Usage: python supervise.py PARENT PROGRAM [ARGUMENT...], where PARENT is the process that starts this one.
 
 Ansible's workers and Mitogen create their own process sessions. So they are not in the process group of the
-program, and outlive it. The kernel reparents such orphans to this process (PR_SET_CHILD_SUBREAPER, prctl(2)). It
-stops them after the program has ended, on SIGTERM, and when PARENT dies.
+program, and outlive it. The kernel reparents such orphans to this process (PR_SET_CHILD_SUBREAPER, prctl(2)). This
+process stops them in three cases: the program has ended, SIGTERM arrives, or PARENT dies.
 
 Shared SSH connections are not stopped: others may use them, and they end by themselves.
 
@@ -22,8 +22,8 @@ from time import monotonic, sleep
 
 PR_SET_PDEATHSIG, PR_SET_CHILD_SUBREAPER = 1, 36  # linux/prctl.h
 PATIENCE_SECONDS = 5  # time for remaining processes to end by themselves
-LONGEST_PAUSE_SECONDS = 0.1  # the interval of polling: only a direct child sends SIGCHLD when it ends
-KILL_SECONDS = 10  # a process that waits for a failed disk cannot be killed
+LONGEST_PAUSE_SECONDS = 0.1  # polling is needed, because only a direct child sends SIGCHLD when it ends
+KILL_SECONDS = 10  # then give up: a process that waits for a failed disk cannot be killed
 SHARED_CONNECTION = b"[mux]"  # in the process title of OpenSSH's ControlMaster
 
 

@@ -21,7 +21,7 @@ from cluster_cli.security.secrets.redact import NO_SECRETS, Redactor
 OUTCOMES = ("passed", "failed", "skipped")
 QUICK = ("-p", "no:unraisableexception", "-p", "no:logging")  # these plugins take as long as the tests
 NOTE = "note"  # the property with a note of a passed test
-hook = HookimplMarker("pytest")  # the same as pytest.hookimpl, but importing pytest takes half a second
+hook = HookimplMarker("pytest")  # replaces pytest.hookimpl, because importing pytest takes half a second
 
 
 @dataclass
@@ -56,7 +56,7 @@ class Reporter:
         early_config.cluster_nodes = tuple(self.nodes) or None
 
     def pytest_configure(self, config: Any) -> None:
-        """Omit source code from tracebacks, because finding it takes longer than most tests."""
+        """Omit source code from tracebacks, because looking it up takes longer than most tests take to run."""
         config.option.tbstyle = "native"
 
     def pytest_collection_modifyitems(self, items: list[Any]) -> None:
@@ -160,5 +160,5 @@ def reason(report: Any) -> str:
     first, *others = words.removeprefix("AssertionError: ").removeprefix("Failed: ").splitlines() or [""]
     lines = [first, *(line.removeprefix("  ") for line in others)]  # pytest indents all but the first line
     lines = [line for line in lines if not line.lstrip().startswith(("+ ", "Use -v"))]
-    own = list(takewhile(lambda line: not line.startswith("assert "), lines))  # pytest repeats it below
+    own = list(takewhile(lambda line: not line.startswith("assert "), lines))  # drop pytest's `assert` part
     return in_words("\n".join(own or lines).strip())[:2000]

@@ -53,7 +53,7 @@ def listeners(topology: Topology) -> Iterator[Listener]:
 
 
 def members(topology: Topology) -> Iterator[Members]:
-    """Yield the collectors as a group. All of them may be down, because the senders queue their records."""
+    """Yield the collectors as a group. None of them has to be up, because the senders queue their records."""
     if topology.audit:
         yield Members("audit", "collectors", topology.audit.collectors, needed=0)
 

@@ -1,4 +1,4 @@
-"""Wait until all services of a changed node work, and test it."""
+"""Wait until all services of a changed node work, and verify the node."""
 
 import math
 import time
@@ -23,7 +23,7 @@ SECONDS = 900.0
 def check(run: Run, node: str) -> None:
     """Wait until all services of the node work, and verify the node.
 
-    Raises ClusterError if they do not work, and KeyboardInterrupt if the verification was interrupted.
+    Raises ClusterError if a service does not work, and KeyboardInterrupt if the verification was interrupted.
     """
     with run.stage(WAIT, f"Wait until all services of {node} work"):
         wait_until_working(run, node)
@@ -37,7 +37,7 @@ def check(run: Run, node: str) -> None:
 def wait_until_working(run: Run, node: str, seconds: float = SECONDS) -> None:
     """Wait until the status shows that all services of the node work.
 
-    Raises ClusterError after `seconds`. That time starts again whenever the shares have fewer files left to copy.
+    Raises ClusterError after `seconds`. The timeout restarts whenever the shares have fewer files left to copy.
     """
     topology, deadline, least = run.workspace.topology, 0.0, math.inf
     while missing := list(waiting_for(topology, document := gather(topology, run.workspace.inventory), node)):

@@ -11,7 +11,7 @@ COPIES = ("copies", "files", "own")  # kinds of runs that store a backup
 
 
 def losses(topology: Topology, node: str) -> Iterator[str]:
-    """Yield the data that a new machine does not get back from other nodes, and that no check protects."""
+    """Yield the data that exists only on this node. It is lost in a replacement, and no check prevents that."""
     yield from (group.lost[node] for group in cluster_of(topology).members() if node in group.lost)
 
 
@@ -44,7 +44,7 @@ def is_tested(runs: Mapping[str, Any]) -> bool:
 
 
 def refuse_only_backups(document: Mapping[str, Any], node: str) -> None:
-    """Raise ClusterError if backups would be lost with a node. They are never copied between nodes."""
+    """Raise ClusterError if backups would be lost with a node. Backups are never copied between nodes."""
     if not (names := only_backups(document, node)):
         return
     if not document["nodes"][node]["reachable"]:

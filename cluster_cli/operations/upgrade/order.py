@@ -27,7 +27,7 @@ def in_order(topology: Topology, document: Mapping[str, Any], nodes: Sequence[st
 
 
 def effects(topology: Topology, document: Mapping[str, Any], node: str) -> Iterator[str]:
-    """Yield what clients notice while a node is changed. If other nodes do its work unnoticed, yield nothing."""
+    """Yield what clients notice while a node is changed. Yield nothing if other nodes take over seamlessly."""
     members = [group for group in cluster_of(topology).members() if node in group.nodes]
     alone = list(dict.fromkeys(group.title for group in members if group.needed and len(group.nodes) == 1))
     if alone:

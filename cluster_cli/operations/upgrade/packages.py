@@ -44,8 +44,8 @@ class System:
     Attributes:
         release: The name of the node's Debian release.
         updates: The updates that the node could install.
-        upgrading: Only during an unfinished release upgrade, when the node has packages of both releases. The name
-            of the new release.
+        upgrading: The name of the new release during an unfinished release upgrade, when the node has packages of
+            both releases. Otherwise it is empty.
     """
 
     release: str
@@ -63,8 +63,8 @@ def available(hosts: Sequence[Host]) -> dict[str, System]:
 
 
 def wait_for_installation(host: Host) -> None:
-    """Wait until an installation on a node has ended, which can take longer than `available` waits."""
-    with suppress(ClusterError):  # the next request reports it
+    """Wait until an installation on a node has ended. That can take longer than the timeout of `available`."""
+    with suppress(ClusterError):  # the next request reports the error
         request(host, {"step": "wait"}, INSTALL_SECONDS)
 
 
@@ -103,7 +103,7 @@ def carry_out(host: Host, step: Mapping[str, Any]) -> bool:
 def persistent_request(host: Host, step: Mapping[str, Any]) -> Mapping[str, Any]:
     """Send a request, and repeat it if the connection is lost. Raises ClusterError if it fails.
 
-    The installation continues on the node. The repeated request waits for its end, and finds nothing to install.
+    The installation continues on the node. The repeated request waits for it, then finds nothing to install.
     """
     deadline = math.inf
     while True:

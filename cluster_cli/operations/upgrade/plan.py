@@ -37,7 +37,7 @@ class NodePlan:
 
     @property
     def old_versions(self) -> Mapping[str, str]:
-        """The current versions by package, if they can be installed again."""
+        """The current versions by package, only for packages that can be rolled back."""
         return {update.name: update.old for update in self.updates if update.returnable}
 
 

@@ -18,7 +18,7 @@ def begin(workspace: Workspace, node: str) -> None:
 
 
 def passed(workspace: Workspace, node: str) -> None:
-    """Record that a node was changed and tested, so that it only waits for its requests."""
+    """Record that a node was changed and tested. The only remaining step is to undrain it."""
     record(workspace, unfinished(workspace), {*tested(workspace), node})
 
 
@@ -33,7 +33,7 @@ def clear(workspace: Workspace) -> None:
 
 
 def record(workspace: Workspace, nodes: Collection[str], working: Collection[str]) -> None:
-    """Store the nodes that are being changed. working: those of them that passed their test."""
+    """Store the nodes that are being changed. `working` lists those that have passed their test."""
     path = workspace.paths.state / FILE
     if nodes:
         write_private(path, json.dumps({"nodes": sorted(nodes), "tested": sorted(working)}))
@@ -47,7 +47,7 @@ def unfinished(workspace: Workspace) -> tuple[str, ...]:
 
 
 def tested(workspace: Workspace) -> tuple[str, ...]:
-    """Return the unfinished nodes that only wait for their requests."""
+    """Return the unfinished nodes that passed their test and only need to be undrained."""
     return stored(workspace, "tested")
 
 

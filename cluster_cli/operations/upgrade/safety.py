@@ -15,8 +15,8 @@ STATUS = "see: cluster status"
 def refuse_needed(topology: Topology, document: Mapping[str, Any], node: str, *, replacing: bool) -> None:
     """Raise ClusterError if a service or its data would be lost without the node.
 
-    `replacing` means that the node's data is deleted too. Without it, a service that has only this node may be
-    interrupted.
+    `replacing` means that the node's data is deleted too. If it is false, interrupting a service that has only
+    this node is allowed.
     """
     for group in cluster_of(topology).members():
         if node in group.nodes and (why := reason(group, document, node, replacing=replacing)):

@@ -1,4 +1,4 @@
-"""Adapt the system tables of MariaDB to the version of the server, after a node got data of an older version."""
+"""Upgrade MariaDB's system tables to the server's version, after a node received data from an older version."""
 
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.nodes import ssh

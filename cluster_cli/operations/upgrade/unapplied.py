@@ -5,7 +5,7 @@ from cluster_cli.runs.history import past_runs
 
 
 def has_unapplied_changes(workspace: Workspace) -> bool:
-    """Return whether the file changed since the last complete and successful `cluster up`, if there is one."""
+    """Return whether the file changed since the last complete, successful `cluster up`; False if none has run."""
     state = workspace.paths.state
     ended = past_runs.records(state, "ended")
     applied = [

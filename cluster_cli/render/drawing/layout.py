@@ -12,7 +12,7 @@ from cluster_cli.render.drawing.views import CLIENTS, EdgeView, NodeView, Pictur
 CARD_W, CARD_H, GAP = 148, 54, 14
 PER_ROW = 5
 PAD, TITLE = 16, 18  # in the box of a tier: around the cards, and for a title above them
-SIDE = 124  # left of the main column, for titles, which edges would cross inside the boxes
+SIDE = 124  # space for titles, left of the main column; inside the boxes, edges would cross the titles
 LANE = 68  # between two layers, for the edges and their labels
 CLIENTS_W, VIP_W, PILL_H = 128, 190, 44
 SINGLE_EDGES = 24  # if two layers have more edges between them, the edges are drawn as one
@@ -107,7 +107,7 @@ def place(picture: Picture) -> Layout:
 
 
 def _split(picture: Picture) -> tuple[list[Tier], list[Tier]]:
-    """Return the tiers of the main column, and those at the side, which requests do not pass."""
+    """Return the tiers of the main column, and those at the side. No requests pass through the latter."""
     reached = {end for edge in picture.edges for end in (edge.source, edge.target)}
     main: list[Tier] = []
     aside: list[Tier] = []
@@ -135,7 +135,7 @@ def _column(picture: Picture, tiers: list[Tier]) -> list[Layer]:
 
 
 def _stack(tiers: list[Tier], x: float) -> list[Layer]:
-    """Return the services at the side, one below another, with two columns of cards if one has many nodes."""
+    """Return the services at the side, stacked. If any has many nodes, all get two columns of cards."""
     layers: list[Layer] = []
     y = 0.0
     columns = 2 if any(len(nodes) > PER_ROW for _, nodes in tiers) else 1
@@ -169,7 +169,7 @@ def _tier(title: str, nodes: tuple[NodeView, ...], corner: Box, columns: int) ->
 
 
 def _bundles(layers: list[Layer], edges: tuple[EdgeView, ...]) -> tuple[Bundle, ...]:
-    """Return the edges, grouped by the two layers that they connect. Edges without a drawn end are omitted."""
+    """Return the edges, grouped by the two layers that they connect. Omit an edge unless both ends are drawn."""
     home = {name: i for i, layer in reversed(list(enumerate(layers))) for name in layer.items}
     groups: dict[tuple[int, int], list[EdgeView]] = {}
     for edge in edges:

@@ -38,7 +38,7 @@ def _tier(number: int, title: str, nodes: tuple[NodeView, ...], drawn: set[str])
 
 
 def _id(name: str) -> str:
-    """Return a valid mermaid ID for any name (`end` is a keyword there), always the same for the same name."""
+    """Return a stable, valid mermaid ID for any name, even for a mermaid keyword such as `end`."""
     return "n_" + re.sub(r"[^A-Za-z0-9]", lambda character: f"_{ord(character[0]):x}_", name)
 
 

@@ -186,7 +186,7 @@ def _site_mark(site: str, box: Box, sites: Mapping[str, int]) -> str:
 
 
 def _health_mark(health: str, box: Box, inset: float = 16) -> str:
-    """Return a sign for the health, which differs in shape as well as in colour."""
+    """Return an icon for the health. The icons differ in shape as well as in colour."""
     at = f"translate({box.x + box.w - inset:g} {box.y + (17 if inset == 16 else box.h / 2):g})"
     every = "".join(f'<g class="cg-for-{each}">{sign}</g>' for each, sign in HEALTH_SIGNS.items())
     return f'<g class="cg-sign" transform="{at}"><circle r="8"/>{HEALTH_SIGNS.get(health, every)}</g>'

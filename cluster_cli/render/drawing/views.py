@@ -14,7 +14,7 @@ class NodeView:
 
     Attributes:
         roles: The node's services, the most important first.
-        site: The node's location; empty if the cluster has only one.
+        site: The node's location; empty if the cluster has only one site.
         others: The node's addresses on other networks, for example `service 10.0.2.11`.
     """
 

@@ -1,4 +1,4 @@
-"""Add a node to `nodes`, and to every list that has a similar node."""
+"""Add a node to `nodes`, and to every list that names the node it is modelled on."""
 
 import re
 from collections.abc import Mapping
@@ -34,7 +34,7 @@ def add(text: str, node: str, like: str | None, settings: Settings, *, at_end: b
         text = text[: last.name.start] + written(longer, nodes) + text[last.name.end :]
     else:
         all_settings = dict(settings)
-        for number in reversed(numbers):  # its own settings have priority over those of a range
+        for number in reversed(numbers):  # the node's own entry has priority over a range
             all_settings = {**common_settings(text, nodes.entries[number].value), **all_settings}
         text = add_entry(text, nodes, end if at_end else numbers[-1], node, in_order(all_settings))
     while found := next((each for each in references(text, like) if lacks(each, node)), None):

@@ -39,7 +39,7 @@ class Reference:
 
     @property
     def entry(self) -> Entry:
-        """The entry of the map or list that contains the reference."""
+        """The map entry or list entry in which the reference is written."""
         parent, number = self.positions[-1]
         return parent.entries[number]
 
@@ -108,7 +108,7 @@ def numbers_of(nodes: Element, node: str) -> list[int]:
 
 
 def written(word: str, parent: Element) -> str:
-    """Return a name or range as an entry of a map or list. In brackets, a range needs quotes."""
+    """Return a name or range as an entry of a map or list. In YAML flow style, a range needs quotes."""
     return f'"{word}"' if parent.flow and "[" in word else word
 
 

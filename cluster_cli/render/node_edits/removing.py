@@ -46,7 +46,7 @@ def remove_services(text: str, node: str, databases: tuple[str, ...]) -> str:
     """Remove a node from all services, but not from `nodes`.
 
     Args:
-        databases: The databases whose data the node has. It becomes a spare node of each, so that `cluster up`
+        databases: The databases whose data is on the node. The node becomes a spare of each, so that `cluster up`
             stops its database server.
     """
     text = remove_references(text, node, except_in="spares")
@@ -71,7 +71,7 @@ def remove_references(text: str, node: str, *, except_in: str = "") -> str:
         raise ClusterError(
             f"{node} cannot be removed",
             why=f"it is the only node in {fields}",
-            hint=f"add another one first (cluster node add NAME --like {node}), or remove what it is for",
+            hint=f"add another one first (cluster node add NAME --like {node}), or remove what uses {node}",
             code=Exit.USAGE,
         )
     while remaining := found():
@@ -86,7 +86,7 @@ def remove_references(text: str, node: str, *, except_in: str = "") -> str:
 
 
 def positions_to_delete(found: Reference) -> tuple[EntryPosition, ...]:
-    """Return the positions that lead to the entry to delete in order to remove a reference.
+    """Return the path to the entry whose deletion removes the reference, as a tuple of positions.
 
     The result is empty if the reference cannot be removed, because its list must keep a node.
     """

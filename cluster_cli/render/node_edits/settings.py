@@ -40,7 +40,7 @@ def set_ssh(text: str, node: str, values: Mapping[str, str], changed: Mapping[st
 
 
 def remove_value(text: str, node: str, key: str) -> str:
-    """Remove a setting from a node's own entry. If that empties it and a range defines the node, delete it."""
+    """Remove a setting from a node's own entry. An emptied entry is deleted if a range also defines the node."""
     nodes = nodes_in(text)
     numbers = numbers_of(nodes, node)
     entry = nodes.entries[numbers[-1]]

@@ -121,7 +121,7 @@ def without(text: str, parent: Element, number: int) -> str:
     if others:
         return text[:start] + text[others[0].name.start :]
     before = parent.entries[number - 1].value.end
-    has_comment = "#" in text[before:start]  # it belongs to the entry before
+    has_comment = "#" in text[before:start]  # the comment belongs to the previous entry, so keep it
     return text[: start if has_comment else before] + text[end:]
 
 
@@ -133,13 +133,13 @@ def with_entry(text: str, parent: Element, number: int, entry: str) -> str:
 
 
 def with_entries(text: str, parent: Element, number: int, entries: Sequence[str]) -> str:
-    """Return the text with other entries in the place of one."""
+    """Return the text with one entry replaced by `entries`."""
     old = parent.entries[number]
     return text[: old.name.start] + separator(text, parent, number).join(entries) + text[old.value.end :]
 
 
 def with_setting(text: str, element: Element, setting: str) -> str:
-    """Return the text with a new last entry in a map, which can be empty or an alias."""
+    """Return the text with a new last entry in a map. The map can be empty or an alias."""
     if element.alias:
         merging = f"{{{MERGE}: {text[element.start : element.end]}, {setting}}}"
         return text[: element.start] + merging + text[element.end :]

@@ -78,7 +78,7 @@ def open_locked(path: Path) -> Iterator[int]:
 
 
 def whole_lines(file: int) -> list[bytes]:
-    """Return the lines of the file. Remove an incomplete last line, which a crash has left."""
+    """Return the lines of the file. If a crash left the last line incomplete, remove that line."""
     text = os.pread(file, os.fstat(file).st_size, 0)
     whole = text.rfind(b"\n") + 1
     if whole < len(text):

@@ -91,7 +91,7 @@ def changed_runs(state: Path, records: list[Line]) -> Iterator[Fault]:
 
 
 def missing_heads(lines: list[bytes], node_heads: Mapping[str, Iterable[Head]]) -> Iterator[Fault]:
-    """Yield a fault for each head on a node that is not in the chain, which was then shortened or rewritten."""
+    """Yield a fault for each head that a node has but the chain lacks: the chain was shortened or rewritten."""
     name = chain.chain_id(lines)
     for node, heads in node_heads.items():
         for head in heads:

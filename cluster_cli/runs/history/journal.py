@@ -42,7 +42,8 @@ class _OpenTask:
 class Journal:
     """A listener that appends every event to the file `path`, with mode 0600.
 
-    Use it as a context manager. A write error, such as a full disk, is raised and ends the run. It is thread-safe.
+    Use it as a context manager. A write error, such as a full disk, is raised and ends the run. The class is
+    thread-safe.
     """
 
     def __init__(
@@ -108,7 +109,7 @@ def read(path: Path) -> Iterator[Record]:
 
 
 def clip(text: str, limit: int) -> str:
-    """Return the text, shortened to `limit` characters, with a note on the number of removed ones."""
+    """Return the text, shortened to `limit` characters, with a note that says how many were removed."""
     left_out = len(text) - limit
     return text if left_out <= 0 else f"{text[:limit]}\n[{left_out} more characters left out]"
 

@@ -13,7 +13,7 @@ from cluster_cli.services.monitoring.last_runs import RUNS as PLACE
 
 SECONDS, CONNECT_SECONDS = 8, 3
 # The program for a node. It merges the new runs with those on the node, which may be from other control machines,
-# and keeps the newest. It does nothing if the program that reads the runs is not installed.
+# and keeps the newest. It does nothing if the node has no metrics program to read the runs.
 KEEP = """
 import json, os
 place, reader, new, kept = json.loads({given!r})
@@ -68,9 +68,9 @@ def why(answer: ssh.Answer) -> str:
 
 
 def last_runs(state: Path) -> list[Row]:
-    """Return the latest runs in a state directory, without their arguments except for the one in ABOUT."""
+    """Return the latest runs in a state directory. Of their arguments, only the one named in ABOUT is kept."""
     started = past_runs.records(state, "started")
-    # Commands without stages have no directory.
+    # Commands without stages have no run directory, and are left out.
     rows = [row for row in past_runs.rows(state, 2 * RECENT_RUNS) if row["kept"]]
     return [described(row, started.get(row["run"], {}).get("args") or {}) for row in rows[:RECENT_RUNS]]
 

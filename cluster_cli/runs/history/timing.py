@@ -91,7 +91,7 @@ def receipt_table(rows: Sequence[ReceiptRow]) -> Table:
 
 
 def _task_name(row: ReceiptRow) -> str:
-    """Return the name of a task with its stage, unless its role has the same name."""
+    """Return the name of a task with its stage. Omit the stage if it has the same name as the task's role."""
     return row.name if row.name.startswith(f"{row.stage} :") else f"{row.stage}  {row.name}"
 
 

@@ -18,11 +18,11 @@ MOST = 200_000  # a tree with more files and directories is not compared: every 
 
 
 class GivenFiles:
-    """The files that variables name. Each path is read once, for all nodes.
+    """The local files whose paths appear in variables. Each path is read once, for all nodes.
 
     Args:
-        folders: A directory gets a fingerprint only if it is in one of these folders. Other directories that
-            variables name may be paths on the nodes.
+        folders: A directory gets a fingerprint only if it is in one of these folders. A directory elsewhere is
+            ignored, because the variable might refer to a path on the nodes.
     """
 
     def __init__(self, folders: Collection[Path]) -> None:

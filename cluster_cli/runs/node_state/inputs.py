@@ -87,7 +87,7 @@ def program_digest() -> bytes:
 
 @cache
 def words_of(role: str) -> frozenset[str]:
-    """Return all words in the files of a role, which include the names of all variables that it may use."""
+    """Return all words in the files of a role. Every variable that the role can use is among these words."""
     texts = (
         path.read_text(errors="replace") for path in shipped("roles").joinpath(role).rglob("*") if path.is_file()
     )

@@ -16,10 +16,10 @@ from cluster_cli.runs.node_state.playbook_paths import paths_outside
 from cluster_cli.topology.files import resolve_path
 from cluster_cli.topology.playbook_files import CLUSTERS, content, is_large, used_files
 
-GROUPS = "group_names"  # as Ansible calls them
+GROUPS = "group_names"  # Ansible's name for the groups of a node
 OTHERS = {b"hostvars", b"groups"}  # with one of these, a playbook can use the variables of all nodes
 IGNORED = (".git", "__pycache__")
-SECRET_LOOKUP = b"cluster"  # a playbook with this word may use the secret lookup of the collection cluster.core
+SECRET_LOOKUP = b"cluster"  # a playbook with this word might use the secret lookup of the collection cluster.core
 
 
 def playbook_digests(

@@ -27,7 +27,7 @@ ROLE_PATH = re.compile(r"\{\{\s*role_path\s*\}\}")
 
 
 def paths_outside(file: Path, text: str, playbook: Path) -> Iterator[Path | None]:
-    """Yield the existing paths that a file of a playbook names; None for a path that cannot be known."""
+    """Yield each path that a playbook's file mentions, if it exists; None for a path that cannot be known."""
     text = PLAYBOOK_DIR.sub(lambda _: str(playbook.parent), text)
     text = ROLE_PATH.sub(lambda _: str(file.parent.parent), text)
     names = [match[2] for match in LOOKUP.finditer(text)]

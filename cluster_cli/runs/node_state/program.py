@@ -56,7 +56,7 @@ Row = dict[str, Any]
 
 
 def main(request: Row) -> None:
-    """Print the state and the record of the last successful run. If the request has `roles`, write that record."""
+    """Print the current state and the last successful run's record. With `roles`, write a new record instead."""
     if "roles" in request:
         remember(request)
         return
@@ -181,7 +181,7 @@ def shown(names: Iterable[str]) -> list[Row]:
 
 
 def ended_services() -> list[str]:
-    """Return services that a role started and that start at boot, but are not running."""
+    """Return the services that are not running, although a role started them and they are enabled at boot."""
     started = document(FOLDER / "ledger.json").get("services", [])
     lasting = (each for each in shown(started) if each.get("Type") != "oneshot")
     return [each["Id"] for each in lasting if (each["UnitFileState"], each["ActiveState"]) in ENDED]

@@ -95,7 +95,7 @@ def record(run: Run, work: Work, stages: Sequence[Stage], nodes: Collection[str]
         argument = request(run.workspace.topology, host.name, roles=roles, at=at)
         return ssh.run(host, join(["python3", "-I", "-c", SOURCE, argument]))
 
-    ssh.on_all(due.values(), write)  # if a node cannot write it, the next run applies all roles there
+    ssh.on_all(due.values(), write)  # if a node cannot write the record, the next run applies all roles there
 
 
 def recorded(work: Work, host: Host, applied: Collection[str]) -> Iterator[tuple[str, str]]:

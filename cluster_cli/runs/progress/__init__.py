@@ -29,12 +29,12 @@ def for_stderr(
 
     Args:
         estimate: The seconds that each stage took in a past run.
-        stage_nodes: The nodes of each stage, used to show which nodes its first task is waiting for.
+        stage_nodes: The nodes of each stage, used to show which nodes the stage's first task is waiting for.
         plain: Whether to write plain lines even on a terminal.
         detail: "verbose" writes a line for every change; "quiet" writes only the result.
     """
     board = Board(estimate or {}, stage_nodes or {})
-    stream = sys.stderr or io.StringIO()  # None if the caller closed it
+    stream = sys.stderr or io.StringIO()  # sys.stderr is None if the caller closed it
     if detail == "quiet":
         return Quiet(board, stream)
     dumb = not stream.isatty() or os.environ.get("TERM", "dumb") in ("", "dumb", "unknown")

@@ -20,7 +20,7 @@ class Lines:
     While it is used as a context manager, it also writes a "still running" line after HEARTBEAT silent seconds.
 
     Args:
-        verbose: Whether to also write a line for each change, and in `cluster verify` for each check.
+        verbose: Whether to also write a line for each change, and a line for each check of `cluster verify`.
     """
 
     def __init__(

@@ -139,7 +139,7 @@ def _failures(failures: list[Failure], marks: Marks, room: int, lines: int) -> I
 
 
 def _fit(line: Text, width: int, marks: Marks) -> None:
-    """Cut a line to the width of the terminal. If it wrapped, the redraw would fail."""
+    """Cut a line to the width of the terminal. A wrapped line would break the redraw."""
     line.no_wrap, line.overflow = True, "crop"
     if line.cell_len > width:
         keep = max(width - len(marks.more), 0)

@@ -73,7 +73,7 @@ def clean(text: str) -> str:
 
 
 def name_some(names: tuple[str, ...], shown: int) -> str:
-    """Return the first names, and the number of the others.
+    """Return the first `shown` names, and how many more there are.
 
     >>> name_some(("a", "b", "c"), 2)
     'a, b and 1 more'

@@ -85,7 +85,7 @@ def _verdict(ended: Record) -> str:
 
 
 def _changes(records: Sequence[Record], nodes: Sequence[str]) -> dict[str, list[dict[str, str]]]:
-    """Return by node the tasks that changed it, in order. Nodes are in the order of the topology."""
+    """Return, for each node, the tasks that changed it, in order. Nodes are in the order of the topology."""
     changes: dict[str, list[dict[str, str]]] = {node: [] for node in nodes}
     for r in records:
         if r["type"] == "TaskEnded" and r["status"] == "changed":
@@ -100,7 +100,7 @@ def _failures(records: Sequence[Record]) -> list[dict[str, str]]:
 
 
 def _notes(records: Sequence[Record]) -> list[dict[str, str]]:
-    """Return the notes to read after the run, such as the location of previous data."""
+    """Return the notes to read after the run, such as where old data was moved."""
     kept = (r for r in records if r["type"] == "Step" and r.get("keep"))
     return [{"node": r.get("node", ""), "stage": r["stage"], "text": r["text"]} for r in kept]
 

@@ -14,7 +14,7 @@ def ssh_authority_of(workspace: Workspace) -> SshAuthority:
 
 
 def ensure_operator_key(workspace: Workspace) -> str:
-    """Write the operator's key to its file, create it if necessary, and return its public key.
+    """Create the operator's key if necessary, write it to its file, and return the public key.
 
     During a rotation, the file of the public key has two lines, and nodes accept both.
     """

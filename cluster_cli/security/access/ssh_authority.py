@@ -168,7 +168,7 @@ def _has_current_dates(certificate: SSHCertificate, terms: Terms, now: datetime)
 
 
 def _same_key(key: SSHCertPublicKeyTypes, line: str) -> bool:
-    """Return whether two public keys are equal, without their comments."""
+    """Return whether two public keys are equal, ignoring their comments."""
     return key.public_bytes(Encoding.OpenSSH, PublicFormat.OpenSSH).split()[:2] == line.encode().split()[:2]
 
 
@@ -213,7 +213,7 @@ class SshAuthority:
     def operator_key(self) -> tuple[str, list[str]]:
         """Return the operator's private key, and the public keys that nodes accept.
 
-        The matching one comes first.
+        The public key that matches the private key comes first.
         """
         keys = self._keys(OPERATOR_KEY)
         return keys[0], [public_line(key, f"operator of {self._cluster}") for key in keys]
@@ -229,7 +229,7 @@ class SshAuthority:
         return sign(authority, public, terms, key_id, now)
 
     def _keys(self, name: str) -> list[str]:
-        """Return the valid private keys, the one to use first."""
+        """Return the valid private keys. The first one is the key to use."""
         if self._dry:
             secret = self._secrets.entries().get(name) or Secret(value=ssh_private_key())
         else:

@@ -26,7 +26,7 @@ def account_key(secrets: Secrets, *, dry: bool = False) -> str:
 
 
 def thumbprint(key: str) -> str:
-    """Return the thumbprint of the account's key (RFC 7638), with which load balancers answer challenges."""
+    """Return the thumbprint of the account's key (RFC 7638). Load balancers use it to answer challenges."""
     private = load_pem_private_key(key.encode(), password=None)
     if not isinstance(private, ec.EllipticCurvePrivateKey):
         what, hint = "the key of the ACME account is not an ECDSA key", "restore secrets.yml from its backup"

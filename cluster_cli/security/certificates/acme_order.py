@@ -1,7 +1,7 @@
 """Order a certificate from an ACME service (RFC 8555).
 
-It uses the stateless form of the HTTP-01 challenge: every load balancer answers any token from its configuration.
-No file has to be deployed, and the ACME service can use any load balancer.
+It uses the stateless form of the HTTP-01 challenge: every load balancer is configured to answer any token.
+No file has to be deployed, and the ACME service can contact any load balancer.
 """
 
 from collections.abc import Sequence

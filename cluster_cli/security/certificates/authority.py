@@ -1,6 +1,6 @@
 """A TLS certificate authority: it creates a root and an issuing authority, signs certificates, and checks them.
 
-The formats are those of X.509 (RFC 5280); the keys are ECDSA (P-384 for the root, P-256 below).
+The formats are those of X.509 (RFC 5280); the keys are ECDSA (P-384 for the root, P-256 for all others).
 """
 
 from collections.abc import Iterator
@@ -127,7 +127,7 @@ def new_issuing(root: Authority, cluster: str, scope: Scope, now: datetime) -> A
 
 
 def sign(issuing: Authority, request: str, terms: Terms, now: datetime) -> str:
-    """Return a certificate for the key in a signing request (PEM), followed by that of the issuing authority.
+    """Return a certificate for the key in a signing request (PEM), then the issuing authority's certificate.
 
     Only the key is taken from the request. The content comes from the terms. Raises ClusterError if the request is
     invalid, or not signed by its own key.
@@ -153,7 +153,7 @@ def sign(issuing: Authority, request: str, terms: Terms, now: datetime) -> str:
 
 
 def ends(issuing: Authority, now: datetime, life: timedelta) -> datetime:
-    """Return the expiry date of a new certificate, which is not later than that of its authority."""
+    """Return the expiry date of a new certificate. A certificate never outlives its authority."""
     return min(now + life, issuing.certificate.not_valid_after_utc)
 
 
@@ -212,7 +212,7 @@ def why_unusable(issuing: Authority, root: x509.Certificate | None, scope: Scope
 
 
 def is_due(issuing: Authority, now: datetime) -> bool:
-    """Return whether an issuing authority is in the last third of its lifetime, in which it is renewed."""
+    """Return whether an issuing authority is due for renewal: it is in the last third of its lifetime."""
     return now >= describe(issuing.certificate).renewed_from()
 
 

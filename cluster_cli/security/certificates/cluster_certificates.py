@@ -38,7 +38,7 @@ def prepare_certificates(workspace: Workspace) -> None:
     """
     refuse_bad_certificates(workspace)
     if workspace.render().group("certificates"):
-        tls_authority_of(workspace).issuing()  # creates or renews it
+        tls_authority_of(workspace).issuing()  # creates or renews the authority
 
 
 def refuse_bad_certificates(workspace: Workspace) -> None:

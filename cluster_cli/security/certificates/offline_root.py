@@ -1,4 +1,4 @@
-"""Keep the root CA's key offline, in a file in ansible-vault's format that has its own passphrase."""
+"""Keep the root CA's key offline, in an ansible-vault file with its own passphrase."""
 
 from pathlib import Path
 

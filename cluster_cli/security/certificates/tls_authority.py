@@ -43,7 +43,7 @@ class TlsAuthority:
     def issuing(self, at: datetime | None = None) -> Authority:
         """Return the issuing authority, and create or renew it if necessary.
 
-        Raises ClusterError if that needs the key of the root and it is offline.
+        Raises ClusterError if a renewal is required while the root's key is offline.
         """
         moment = at or now()
         values = self._values()
@@ -77,7 +77,7 @@ class TlsAuthority:
     def root_warning(self) -> str:
         """Return a warning with instructions if the root certificate expires within two years, and "" otherwise.
 
-        A new root is not created automatically before the old one expires, because clients must trust it first.
+        The root is not replaced automatically before it expires, because clients must first trust the new one.
         """
         issuing = self._read(self._values(), TLS_ISSUING)
         if issuing is None or now() < (expires := issuing.root.not_valid_after_utc) - ISSUING_LIFE:

@@ -12,7 +12,7 @@ from cluster_cli.topology.model import Topology
 from cluster_cli.topology.problems import Problem
 from cluster_cli.topology.references import secret_references
 
-if TYPE_CHECKING:  # it is slow to import, and most topologies name no secret
+if TYPE_CHECKING:  # the module is slow to import, and most topologies name no secret
     from cluster_cli.security.secrets.secret import Secret
 
 HTTP = ("http://", "https://")
@@ -21,7 +21,7 @@ ACCESS_KEY = re.compile(r"[!$&(-:<-\[\]-_a-~]+")  # characters that need no quot
 
 
 def refuse_missing_secrets(workspace: Workspace) -> None:
-    """Raise TopologyError (exit 2) with all missing or invalid secrets, if there is a secrets file."""
+    """Raise TopologyError (exit 2) with all missing or invalid secrets. Do nothing if there is no secrets file."""
     path = workspace.paths.secrets
     references = list(secret_references(workspace.topology))
     if not references or not path.exists():

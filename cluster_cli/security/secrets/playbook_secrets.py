@@ -103,7 +103,7 @@ def role_variables() -> Mapping[str, str]:
 
 
 def refuse_files_with_old_key(topology: Topology, paths: ClusterPaths) -> None:
-    """Raise ClusterError if playbooks use encrypted files, which a new key would not decrypt."""
+    """Raise ClusterError if playbooks use encrypted files, because a new key would not decrypt them."""
     if found := [path for path in playbook_files(topology, paths.topology) if VAULTED in content(path)]:
         key = VaultKey.of(paths.name).path
         raise ClusterError(

@@ -17,7 +17,7 @@ from cluster_cli.base.events import Event
 SHORTEST = 6  # shorter secrets are not replaced, because they also occur in common words
 SHORTEST_LINE = 12  # shorter lines of a secret, such as the last one of a key, reveal little
 BITS = 6  # per character in base64 (RFC 4648)
-# Public parts of secrets: certificates, and the first lines of an OpenSSH key, which have its public key.
+# Public parts of secrets: certificates, and an OpenSSH key's first lines, which contain the public key.
 PUBLIC = re.compile(
     r"-----BEGIN (CERTIFICATE|PUBLIC KEY)-----.*?-----END \1-----"
     r"|-----BEGIN OPENSSH PRIVATE KEY-----\n[^\n]*\n[^\n]*",
@@ -38,7 +38,7 @@ class Redactor:
 
     @cached_property
     def _pattern(self) -> re.Pattern[str]:
-        """The expression for all secrets, longest first. It takes long to compile, and few texts need it."""
+        """The expression for all secrets, longest first. It is compiled lazily, because that is slow."""
         return re.compile("|".join(map(re.escape, sorted(self._names, key=len, reverse=True))))
 
     def __call__(self, text: str) -> str:

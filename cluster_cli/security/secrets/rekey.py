@@ -1,7 +1,7 @@
 """Replace the key of the secrets file in such a way that the secrets can be decrypted after any interruption.
 
-The new key is stored in a second file before the secrets are encrypted with it. It replaces the old key once the
-secrets were successfully decrypted with it. Until then, readers try both keys. The old key is kept, because other
+The new key is stored in a second file before the secrets are encrypted with it. The new key replaces the old one
+only after a successful test decryption. Until then, readers try both keys. The old key is kept, because other
 files, such as the key of a certificate, may be encrypted with it.
 """
 
@@ -14,7 +14,7 @@ from cluster_cli.security.secrets.vault import KEY_FILE_ENV, Vault, VaultKey, de
 
 
 def rekey(secrets: Secrets) -> Path:
-    """Encrypt the secrets with a new key, and return its path. Complete an interrupted call.
+    """Encrypt the secrets with a new key, and return the key's path. Resume an earlier call that was interrupted.
 
     Raises ClusterError if the key cannot be replaced here; then nothing was changed.
     """
@@ -35,7 +35,7 @@ def rekey(secrets: Secrets) -> Path:
 
 
 def replaceable(secrets: Secrets) -> VaultKey:
-    """Return the key if its file can be replaced. Raises ClusterError (exit 2) with the alternative if not."""
+    """Return the key if its file can be replaced. If not, raise ClusterError (exit 2) with what to do instead."""
     path = secrets.path
     if not isinstance(secrets.seal, Vault):
         raise ClusterError(
@@ -68,7 +68,7 @@ def is_encrypted_with(sealed: bytes, key: VaultKey) -> bool:
 def reencrypt(secrets: Secrets, key: VaultKey, sealed: bytes) -> None:
     """Create the new key, encrypt the secrets with it, and check the file. Restore the old file if that fails."""
     plain = secrets.seal.decrypt(sealed, secrets.path)
-    if not key.successor.path.exists():  # another cluster with this key file may already use it
+    if not key.successor.path.exists():  # keep an existing new key: a cluster that shares it may use it
         key.successor.make()
     fresh = key.successor.existing(secrets.path)
     replace(secrets.path, encrypt(plain, fresh))

@@ -49,7 +49,7 @@ def stages(workspace: Workspace, declared: SecretDeclaration) -> tuple[Stage, ..
 
 
 def current_step(secrets: Secrets, declared: SecretDeclaration) -> Step:
-    """Return the current step of a rotation, and start one if there is none.
+    """Return the current step of a rotation, and start a rotation if none is in progress.
 
     Raises ClusterError if the secret does not exist.
     """

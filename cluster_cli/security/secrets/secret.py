@@ -32,7 +32,7 @@ class Secret(BaseModel):
 
     @property
     def valid(self) -> dict[int, str]:
-        """Return the accepted values by number, the one to use first."""
+        """Return the accepted values by number. The first one is the value to use."""
         beside = {"accept": {self.number + 1: self.other}, "use": {self.number - 1: self.other}}
         return {self.number: self.value, **beside.get(self.step or "", {})}
 

@@ -201,7 +201,7 @@ class Secrets:
             raise unwritable(self.path, error) from None
 
 
-@lru_cache(maxsize=2)  # a run reads them several times
+@lru_cache(maxsize=2)  # a run reads the secrets several times
 def parsed(plain: bytes) -> Entries:
     """Return the secrets in the plain text of the file."""
     values = YAML(typ="safe", pure=True).load(plain.decode()) or {}

@@ -91,7 +91,7 @@ class VaultKey:
         return self.existing(self.path)
 
     def make(self) -> None:
-        """Create the file with its complete content. If another process was faster, keep its key."""
+        """Create the key file atomically. If another process created it first, keep that file."""
         self.path.parent.mkdir(parents=True, exist_ok=True, mode=0o700)
         fresh = draft(self.path, f"{password()}\n".encode())
         try:
@@ -145,7 +145,7 @@ class Vault:
             raise
 
     def encrypt(self, plain: bytes, path: Path) -> bytes:
-        """Return the encrypted text. It uses the new key if the existing file is encrypted with it."""
+        """Return the encrypted text. During a key change, use the new key if the file already uses it."""
         return encrypt(plain, self._key_in_use(path))
 
     def editor(self, path: Path) -> str:
@@ -160,7 +160,7 @@ class Vault:
         return self.key.existing_or_new()
 
     def texts(self) -> tuple[str, ...]:
-        """Return the existing keys."""
+        """Return all keys whose files exist: the current key, a pending new key, and the replaced keys."""
         keys = [*([self.key] if self.key.path.exists() else []), *self._others()]
         return tuple(key.existing(key.path).decode(errors="replace") for key in keys)
 

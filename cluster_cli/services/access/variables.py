@@ -38,7 +38,7 @@ def operators_for_role(topology: Topology) -> list[dict[str, Any]]:
 
 
 def principal(account: str) -> str:
-    """Return the principal in an operator's SSH certificates. The prefix separates operators from nodes."""
+    """Return the principal in an operator's SSH certificates. The prefix avoids clashes with node names."""
     return f"operator-{account}"
 
 

@@ -80,7 +80,7 @@ def files(backup: Backup, urgent: int) -> Iterator[Alert]:
 
 
 def never_succeeded(kind: str, backup_nodes: Mapping[str, Iterable[str]]) -> str:
-    """Return PromQL for backup nodes that never made a backup of a kind, or do not report it.
+    """Return PromQL that matches backup nodes that report no successful backup job of this kind.
 
     Args:
         kind: The value of the label `kind`, for example "binlogs".

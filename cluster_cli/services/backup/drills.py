@@ -9,7 +9,7 @@ from cluster_cli.topology.model import Topology
 
 
 def drills(topology: Topology) -> Iterator[DrillTarget]:
-    """Yield the backup nodes of each database. No client needs them, so all of them can fail."""
+    """Yield the backup nodes of each database. No client needs them, so a drill may stop all of them."""
     for name in backed_up(topology):
         group = Members("backup", name, tuple(backup_nodes_of(topology, name)), needed=0)
         job = f"cluster-backup@incremental:{name}.service"

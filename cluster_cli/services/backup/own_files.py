@@ -18,7 +18,7 @@ MISSING = "no node has a copy yet; cluster up stores it"
 
 
 def copy_nodes(topology: Topology) -> tuple[str, ...]:
-    """Return the nodes that keep a copy without being backup nodes."""
+    """Return the nodes other than backup nodes that keep a copy."""
     if topology.own_files.nodes is not None:
         return topology.own_files.nodes
     return () if topology.backup or topology.is_lab else tuple(topology.nodes)[:COPIES]

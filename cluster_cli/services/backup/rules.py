@@ -15,7 +15,7 @@ ROOT_PARTS = 2  # number of parts of a path such as /srv
 
 
 def there_is_something_to_back_up(topology: Topology) -> Iterator[Problem]:
-    """Report a section `backup` without databases or files."""
+    """Report a section `backup` that has no databases or files to back up."""
     backup = topology.backup
     if backup and not backup.files and not backed_up(topology):
         what = "there are no databases or files to back up"
@@ -34,7 +34,7 @@ def backup_nodes_hold_no_data(topology: Topology) -> Iterator[Problem]:
 
 
 def databases_use_backup_nodes(topology: Topology) -> Iterator[Problem]:
-    """Report nodes in the `backup` of a database that are not backup nodes."""
+    """Report nodes that a database lists in its `backup`, but that are not backup nodes."""
     backup_nodes = topology.backup.nodes if topology.backup else ()
     for name, database in topology.databases.items():
         for i, node in enumerate(database.backup.nodes or ()):
@@ -48,7 +48,7 @@ def databases_use_backup_nodes(topology: Topology) -> Iterator[Problem]:
 
 
 def a_backup_node_has_one_engine(topology: Topology) -> Iterator[Problem]:
-    """Report backup nodes that would need both engines, whose Debian packages conflict."""
+    """Report backup nodes that would need both MariaDB and MySQL, because their Debian packages conflict."""
     for i, node in enumerate(topology.backup.nodes if topology.backup else ()):
         engines = {name: each.engine for name, each in databases_backed_up_by(topology, node).items()}
         if len(set(engines.values())) > 1:

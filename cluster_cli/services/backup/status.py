@@ -61,7 +61,7 @@ def kinds(topology: Topology) -> dict[str, tuple[str, ...]]:
 
 
 def last_runs(report: Mapping[str, Any], database: str, now: float, run_kinds: tuple[str, ...]) -> dict[str, Any]:
-    """Return the last run of each kind of a database or file set."""
+    """Return, for one database or file set, the last run of each kind."""
     kinds = report.get("databases", {}).get(database, {})
     since = report.get("since")
     rows = {kind: last_run(kinds.get(kind, {}), now) for kind in run_kinds}

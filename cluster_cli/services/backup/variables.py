@@ -38,7 +38,7 @@ def file_sets(topology: Topology) -> dict[str, FileSet]:
 
 
 def own_file_sets(topology: Topology) -> dict[str, FileSet]:
-    """Return the file sets in the section `backup`, by name."""
+    """Return the file sets that the user defined in the section `backup`, by name. Snapshots are left out."""
     return {name: each for name, each in file_sets(topology).items() if not isinstance(each, Snapshots)}
 
 
@@ -132,7 +132,7 @@ def set_for_role(topology: Topology, backup: Backup, name: str, file_set: FileSe
 def test_server_vars(topology: Topology) -> dict[str, list[str]]:
     """Return the variables for restore tests of snapshots; empty if no snapshots are backed up.
 
-    The variables name the packages of the servers, and the units of these packages that must not run.
+    The variables list the server packages to install, and which of their systemd units must not run.
     """
     found = snapshots_by_name(topology).values()
     packages = sorted({package for each in found for package in each.packages})

@@ -45,7 +45,7 @@ def preferred_nodes_are_in_their_load_balancer(topology: Topology) -> Iterator[P
 
 
 def existing_machines_have_addresses(topology: Topology) -> Iterator[Problem]:
-    """Report existing machines without an address, which only a lab can assign."""
+    """Report existing machines that have no address. Addresses are assigned automatically only in a lab."""
     for name, node in topology.nodes.items() if not topology.is_lab else ():
         if node.address is None:
             what = "an existing machine needs its address"
@@ -54,21 +54,21 @@ def existing_machines_have_addresses(topology: Topology) -> Iterator[Problem]:
 
 
 def existing_machines_have_a_network(topology: Topology) -> Iterator[Problem]:
-    """Report a missing subnet, which virtual IPs and access lists need."""
+    """Report a missing subnet. Virtual IPs and access lists need one."""
     if not topology.is_lab and topology.network.subnet is None:
         path: FieldPath = ("network",) if "network" in topology.model_fields_set else ()
         yield Problem(path, "the network's subnet is missing", "add `network: {subnet: 10.0.0.0/24}`")
 
 
 def images_are_for_labs(topology: Topology) -> Iterator[Problem]:
-    """Report a lab image for existing machines."""
+    """Report `lab.image` if the cluster is not a lab."""
     if not topology.is_lab and topology.lab.image:
         what = "an image is only for labs"
         yield Problem(("lab", "image"), what, "remove it, or set `provider: podman`")
 
 
 def releases_are_for_labs(topology: Topology) -> Iterator[Problem]:
-    """Report a Debian release for existing machines or for a given image."""
+    """Report a `release` setting if the cluster is not a lab, or if `lab.image` is also set."""
     places: list[tuple[FieldPath, Model]] = [(("lab",), topology.lab)]
     places += [(("nodes", name), node) for name, node in topology.nodes.items()]
     for place, settings in places:
@@ -99,7 +99,7 @@ def one_host_key_per_node(topology: Topology) -> Iterator[Problem]:
 
 
 def ssh_destinations_are_unique(topology: Topology) -> Iterator[Problem]:
-    """Report an SSH host that several machines share, and an `ssh.host` at which another node is reached too."""
+    """Report an SSH host that several machines share, and an `ssh.host` that also leads to another node."""
     if not topology.is_lab and topology.ssh.host and len(topology.nodes) > 1:
         yield Problem(
             ("ssh", "host"), "several machines cannot share one SSH host", "set it under `ssh` of each node"

@@ -7,7 +7,7 @@ from cluster_cli.topology.problems import Problem
 
 
 def folders_have_no_components(topology: Topology) -> Iterator[Problem]:
-    """Report components of a repository without suites (sources.list(5))."""
+    """Report `components` in a flat repository, whose suite is a directory (sources.list(5))."""
     for name, repository in topology.system.repositories.items():
         if repository.is_flat and repository.components:
             what = f'"{repository.suite}" is a directory, which has no components'

@@ -14,8 +14,9 @@ from cluster_cli.topology.cache import cached_per_topology
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.names import domain, host_entries, short_names
 
-# TCP doubles its pause after each lost packet, and four losses in a row then look like a dead node to Galera. One
-# node with a bad link can dissolve the whole group. This makes it rarer: the first six pauses do not grow.
+# TCP doubles its retransmission timeout after each lost packet, so four losses in a row look like a dead node to
+# Galera. One node with a bad link can then dissolve the whole group. This setting makes that rarer: the timeout
+# stays constant for the first six retransmissions.
 STEADY_RETRANSMISSION = {"net.ipv4.tcp_thin_linear_timeouts": 1}
 
 
@@ -61,7 +62,7 @@ def repositories(topology: Topology, access: Access, name: str) -> list[dict[str
 
 
 def sysctl(topology: Topology, name: str) -> dict[str, int | str]:
-    """Return the kernel settings of a node. Load balancers must listen on virtual IPs that they do not hold."""
+    """Return the kernel settings of a node. Load balancers must be able to bind virtual IPs held elsewhere."""
     balancer = balancer_of(topology, name)
     frontends = balancer[1].frontends.values() if balancer else ()
     versions = {
@@ -76,7 +77,7 @@ def sysctl(topology: Topology, name: str) -> dict[str, int | str]:
 
 
 def allowed_units(topology: Topology, roles: Sequence[Role]) -> list[str]:
-    """Return the units that may run on a node. Role base stops other units that the cluster set up.
+    """Return the units that are allowed on a node. Role base stops any other unit that the cluster set up.
 
     Web servers and load balancers keep running if the topology has none at all, for example because the section is
     commented out. They also keep running if only the engine changes, because otherwise all nodes would stop at
@@ -84,7 +85,7 @@ def allowed_units(topology: Topology, roles: Sequence[Role]) -> list[str]:
     """
     names = {role.name for role in roles}
     allowed = {*units(roles), *(["cluster-backup.target"] if "backup" in names else [])}
-    # Former nodes of a coordination service vote until others replace them.
+    # Former nodes of a coordination service must keep voting until they are replaced, so allow their units.
     allowed |= {f"cluster-{service.engine}@{name}" for name, service in topology.coordination.items()}
     if not topology.load_balancers:
         allowed.add("keepalived")

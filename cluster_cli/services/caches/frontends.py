@@ -19,7 +19,8 @@ tcp-check expect string +OK
 tcp-check send "ROLE\\r\\n"
 tcp-check expect min-recv 15 string master
 """
-# An additional check. A primary without replicas was replaced while it was disconnected, and refuses writes.
+# An additional check that rejects a primary with no replicas. Such a primary was replaced while it was
+# disconnected, and refuses writes.
 HAS_REPLICAS = "tcp-check expect min-recv 15 ! string *0\n"
 INTERVALS = {"type": "tcp", "interval": "1s", "timeout": "900ms", "fall": 2, "rise": 1}
 IDLE = "8h"

@@ -99,7 +99,7 @@ def listeners(topology: Topology) -> Iterator[Listener]:
 
 
 def members(topology: Topology) -> Iterator[Members]:
-    """Yield the nodes of each cache. Clients continue without a node, but the keys on that node are lost."""
+    """Yield the nodes of each cache. If a node fails, clients continue, but the keys on that node are lost."""
     for name, cache in found_caches(topology).items():
         yield Members(
             "cache",

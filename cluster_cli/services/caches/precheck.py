@@ -1,4 +1,4 @@
-"""Refuse changes to a cache that would lose data or refuse writes."""
+"""Refuse changes that would make a cache lose data or reject writes."""
 
 import hashlib
 from collections.abc import Iterable, Mapping
@@ -28,7 +28,7 @@ def check_caches(topology: Topology, answers: Answers, accepted: Accepted) -> No
 
 
 def refuse_other_data(name: str, cache: Cache, answers: Answers) -> None:
-    """Raise ClusterError for a node that runs another cache. The new cache would start without that data."""
+    """Raise ClusterError for a node that runs another cache. The new cache would lack the old cache's data."""
     for node in cache.members:
         other = answers[node]["cache"] if node in answers else ""
         if other and other != name:

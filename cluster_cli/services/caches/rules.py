@@ -1,4 +1,4 @@
-"""Rules on caches: a majority, separate nodes, an engine that the nodes have, and free names."""
+"""Rules on caches: a majority of Sentinels, one cache per node, an installable engine, and no name clashes."""
 
 from collections.abc import Iterator
 
@@ -9,7 +9,7 @@ from cluster_cli.topology.problems import FieldPath, Problem
 from cluster_cli.topology.separate_nodes import shared_nodes
 
 LEAST_SENTINELS, LEAST_SERVERS = 3, 2
-MISSING = {"valkey": ("bookworm",)}  # releases of Debian that do not have an engine
+MISSING = {"valkey": ("bookworm",)}  # for each engine, the Debian releases that have no package of it
 
 
 def sentinels_form_a_majority(topology: Topology) -> Iterator[Problem]:
@@ -40,7 +40,7 @@ def nodes_have_the_engine(topology: Topology) -> Iterator[Problem]:
 
 
 def release_without(topology: Topology, node: str, engine: str) -> str | None:
-    """Return the Debian release of a lab node if it does not have this engine, or None."""
+    """Return the Debian release of a lab node if that release lacks this engine; otherwise None."""
     if node not in topology.nodes or not topology.is_lab:
         return None
     release = topology.nodes[node].release or topology.lab.release

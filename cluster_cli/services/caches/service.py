@@ -47,7 +47,7 @@ def redis_on_node(cluster: Cluster, node: str) -> Iterator[Role]:
 
 
 def certificates(topology: Topology, node: str) -> Iterator[Certificate]:
-    """Yield the certificates of a node. That of Redis or Valkey is also valid for its load balancer."""
+    """Yield the certificates of a node. The Redis or Valkey certificate also covers the cache's virtual IPs."""
     if node in caches_by_node(topology):
         _, cache = caches_by_node(topology)[node]
         known = topology.load_balancers

@@ -18,7 +18,7 @@ def nodes_by_site(topology: Topology, cache: Cache) -> dict[str, list[str]]:
 
 
 def each_site_can_work_alone(topology: Topology) -> Iterator[Problem]:
-    """Report caches whose sites could not take the writes without each other."""
+    """Report caches in which one site could not take the writes if the other site failed."""
     for name, cache in topology.caches.items():
         if cache.second_site is None or cache.engine not in REPLICATED:
             continue
@@ -35,7 +35,7 @@ def each_site_can_work_alone(topology: Topology) -> Iterator[Problem]:
 
 
 def problems_of_site(topology: Topology, name: str, site: str) -> Iterator[Problem]:
-    """Report a site with too few servers, or with so many Sentinels that the others have no majority."""
+    """Report a site with too few servers, or with so many Sentinels that its loss would leave no majority."""
     cache = topology.caches[name]
     if len(nodes_by_site(topology, cache)[site]) < (least := 1 + max(1, cache.min_replicas_to_write)):
         what = f"site {site} needs {least} nodes to take writes alone"

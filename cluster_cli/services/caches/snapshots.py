@@ -31,7 +31,7 @@ def snapshots(topology: Topology) -> Iterator[Snapshots]:
 
 
 def backups_are_possible(topology: Topology) -> Iterator[Problem]:
-    """Report caches that cannot be backed up, and lab nodes that cannot test their backups."""
+    """Report caches that cannot be backed up, and backup nodes in a lab that cannot test a cache's backups."""
     for name, cache in redis_caches(topology).items():
         if not cache.backup:
             continue

@@ -77,7 +77,7 @@ def problems(document: Mapping[str, Any]) -> Iterator[StatusProblem]:
 
 
 def command_without_primary(row: Mapping[str, Any], answering: Mapping[str, bool]) -> str:
-    """Return the command for a cache without a primary. It is a promotion if only one of two sites answers."""
+    """Return the command to suggest if a cache has no primary. If only one of two sites answers, promote it."""
     sites = [site for site, nodes in row["sites"].items() if any(answering.get(node) for node in nodes)]
     return f"cluster site promote {sites[0]} --dry-run" if len(sites) == 1 else "cluster up"
 

@@ -21,7 +21,7 @@ def redis_caches(topology: Topology) -> dict[str, Cache]:
 
 @cached_per_topology
 def caches_by_node(topology: Topology) -> Mapping[str, tuple[str, Cache]]:
-    """Return, by node, the name and settings of the cache whose server or Sentinel it runs."""
+    """Map each node that runs a cache server or Sentinel to the name and settings of its cache."""
     return {node: (name, cache) for name, cache in redis_caches(topology).items() for node in cache.members}
 
 

@@ -162,7 +162,7 @@ def to_text(certificates: Iterable[x509.Certificate]) -> str:
 
 
 def split_names(names: Iterable[str]) -> tuple[frozenset[str], frozenset[str]]:
-    """Return the DNS names and the addresses among these names."""
+    """Split these names into DNS names and IP addresses."""
     addresses = frozenset(name for name in names if is_address(name))
     return frozenset(names) - addresses, addresses
 

@@ -86,7 +86,7 @@ def certificates_of(outcome: Outcome) -> dict[str, str]:
 
 
 def problems(_: Topology, document: Mapping[str, Any]) -> Iterator[StatusProblem]:
-    """Yield each certificate of a reachable node that is missing or expires soon."""
+    """Yield a problem for each certificate that is missing or expires soon. Unreachable nodes are skipped."""
     for name, rows in document["certificates"].items():
         for certificate, row in rows.items():
             if row["warning"] and document["nodes"][name]["reachable"]:

@@ -22,8 +22,8 @@ class Engine:
         client_port: The port for clients.
         peer_ports: The ports for the other members.
         data: The directory that a restore replaces.
-        only: The field of the topology that only this engine has.
-        leaderless: A PromQL expression that matches members without a majority.
+        only: The name of the topology setting that applies only to this engine.
+        leaderless: A PromQL expression that matches members that cannot reach a majority.
         used_percent: A PromQL expression for the size of the data, in percent of its limit.
         packaged_unit: The unit that starts when the packages are installed; empty if none does.
         combined: Whether clients read the certificate and its key from one file.

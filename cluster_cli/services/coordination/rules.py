@@ -33,7 +33,7 @@ def nodes_form_a_majority(topology: Topology) -> Iterator[Problem]:
 
 
 def no_site_has_the_majority(topology: Topology) -> Iterator[Problem]:
-    """Report a majority at one site if the cluster has enough sites to avoid it."""
+    """Report services with a majority of nodes at one site, if the cluster has enough sites to avoid that."""
     if len({node.site for node in topology.nodes.values() if node.site}) < SITES:
         return
     for name, service in topology.coordination.items():

@@ -40,7 +40,7 @@ def on_node(cluster: Cluster, node: str) -> Iterator[Role]:
 def listeners(topology: Topology) -> Iterator[Listener]:
     """Yield the ports for clients and for members.
 
-    All nodes can use the ports for members, because a node that left the topology votes until it is replaced.
+    The member ports are open to all nodes, because a node removed from the service votes until it is replaced.
     """
     by_node, others = cluster_addresses(topology), every_node(topology)
     for name, service in topology.coordination.items():
@@ -58,9 +58,10 @@ def listeners(topology: Topology) -> Iterator[Listener]:
 
 
 def former_members(topology: Topology, name: str) -> Iterator[Listener]:
-    """Yield the ports for members on the nodes that do not run the engine.
+    """Yield the member ports for the nodes that, according to the topology, do not run the engine.
 
-    Any of them may have been a member until now. It can be the leader, from which its successor copies the data.
+    Any of these nodes might have been a member until now. It might even be the leader, and its replacement must
+    copy the data from the leader. So the ports stay open.
     """
     service = topology.coordination[name]
     engine, by_node, sources = ENGINES[service.engine], cluster_addresses(topology), every_node(topology)

@@ -26,7 +26,7 @@ def snapshots(topology: Topology) -> Iterator[Snapshots]:
 
 
 def backups_are_possible(topology: Topology) -> Iterator[Problem]:
-    """Report services without a backup node, and those with the name of another backup."""
+    """Report backed-up services that have no backup node, or that have the name of a database or cache."""
     for name, service in topology.coordination.items():
         if not service.backup:
             continue

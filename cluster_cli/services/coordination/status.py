@@ -40,7 +40,7 @@ def state(service: Coordination, outcomes: Mapping[str, Outcome]) -> dict[str, A
 
 
 def read(outcome: Outcome | None) -> dict[str, Any]:
-    """Return the answer of a node, without a state if there is none."""
+    """Return the answer of a node. If the node did not answer, `state` is None."""
     answer: dict[str, Any] = outcome.json({}) if outcome else {}
     return {"state": answer.get("state"), "megabytes": answer.get("megabytes"), "full": answer.get("full", False)}
 

@@ -129,18 +129,18 @@ def standing_by(known: dict[str, Database], now: int) -> Iterator[Alert]:
 
 
 def without_delayed(known: Mapping[str, Database]) -> str:
-    """Return a selector without delayed nodes, which serve no reads; empty if there are none."""
+    """Return a selector that excludes delayed nodes, because they serve no reads; empty if no node is delayed."""
     delayed = [node for each in known.values() for node in each.delayed]
     return f'{{instance!~"{"|".join(delayed)}"}}' if delayed else ""
 
 
 def max_lag(database: Database) -> int:
-    """Return the maximum lag of a node in seconds."""
+    """Return the maximum permitted lag of a node, in seconds."""
     return max(1, database.max_lag // SECOND)
 
 
 def grouped(known: dict[str, Database], now: int) -> Iterator[Alert]:
-    """Yield the alerts about groups with a quorum."""
+    """Yield the alerts about quorum-based databases: Galera and Group Replication."""
     if not known:
         return
     yield Alert(

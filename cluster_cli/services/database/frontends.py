@@ -37,11 +37,11 @@ def frontends(topology: Topology) -> Iterator[ServiceFrontend]:
 def backend(topology: Topology, name: str, kind: str) -> Backend:
     """Return the backend of a database.
 
-    Writes go to one node at a time, at either site. Reads go to all nodes without a delay, and to the other site
-    only while no node of this one serves them.
+    Writes go to one node at a time, at either site. Reads go to all nodes of this site except delayed replicas.
+    They go to the other site only while no node of this site can serve them.
     """
     database, far = topology.databases[name], other_site_nodes(topology, name)
-    # No node is without a delay only in an invalid topology.
+    # The fallback is needed only for an invalid topology, in which every node is delayed.
     readers = [each for each in database.nodes if each not in database.delayed] or database.nodes
     return Backend.model_validate(
         {

@@ -36,8 +36,8 @@ def takes_part(row: Mapping[str, Any]) -> bool:
 def describe(database: Database, nodes: Mapping[str, Mapping[str, Any]], chosen: str | None) -> dict[str, Any]:
     """Return the state of the whole database. `chosen` is the node to which load balancers send writes, if any."""
     good = [name for name, row in nodes.items() if takes_part(row)]
-    # The group still counts a failed node for a few seconds, so the nodes that answer are counted too. An arbiter
-    # is not asked: only the group's own count shows whether it is up.
+    # The group still counts a failed node for a few seconds, so cap its count at the number of nodes that answer.
+    # An arbiter is not queried: only the group's own count shows whether the arbiter is up.
     answering = sum(row["state"] is not None for row in nodes.values()) + bool(database.arbiter)
     votes = min(member_count(nodes), answering)
     tolerated = votes - majority(database.voters)
