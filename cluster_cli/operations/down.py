@@ -1,4 +1,4 @@
-"""Remove a lab, or uninstall everything from existing machines."""
+"""Remove a lab, or uninstall the cluster from real machines (`provider: existing`)."""
 
 import json
 from collections.abc import Callable, Mapping, Sequence
@@ -45,7 +45,7 @@ class Undone:
 
 
 def remove_from_machines(run: Run, nodes: Sequence[str] = ()) -> tuple[Outcome, list[Undone]]:
-    """Undo all changes that are recorded on these nodes, or on all. The outcome lists the unreachable nodes.
+    """Undo all recorded changes on these nodes, by default on all nodes. The outcome lists the unreachable nodes.
 
     Services that ran before the cluster was set up are started again only if all nodes are removed.
     """

@@ -15,7 +15,7 @@ from cluster_cli.topology.model import Topology
 
 
 def refuse_idle(topology: Topology, nodes: Sequence[str]) -> None:
-    """Raise ClusterError if a node cannot be drained, because load balancers send it no requests."""
+    """Raise ClusterError if a node has nothing to drain: no load balancer sends it requests."""
     serving = {node for group in cluster_of(topology).members() if group.is_drainable for node in group.nodes}
     if idle := [node for node in nodes if node not in serving]:
         why = "no load balancer sends it requests, and it holds no virtual IP"

@@ -1,4 +1,4 @@
-"""Delete lab nodes that are no longer in the topology. Until then, they keep running and serve clients."""
+"""Delete lab nodes that are no longer in the topology. They keep serving clients until they are deleted."""
 
 import time
 from collections.abc import Mapping, Sequence
@@ -45,7 +45,7 @@ def ask_removed(workspace: Workspace, program: str) -> dict[str, str]:
 def remove(run: Run, names: Sequence[str]) -> None:
     """Shut these nodes down and remove them with their data, after the others have taken over.
 
-    Raises ClusterError if they have the only data of a database, or the only tested backups.
+    Raises ClusterError if these nodes have the only data of a database, or the only tested backups.
     """
     if not names:
         return

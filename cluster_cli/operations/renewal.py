@@ -22,9 +22,10 @@ def stages(workspace: Workspace) -> tuple[Stage, ...]:
 
 
 def renew(run: Run, *, nodes: Sequence[str] = (), names: Sequence[str] = (), force: bool = False) -> Outcome:
-    """Renew the certificates with these names on these nodes, by default all, if they are due or `force` is set.
+    """Renew certificates that are due. With `force`, also renew those that are not due.
 
-    Services reload on one node at a time, and the certificates they serve are verified.
+    `names` and `nodes` select the certificates; by default, all are selected. Services reload on one node at a
+    time, and the certificates they serve are verified.
     """
     make_secrets(run)
     outcome = Outcome()

@@ -11,7 +11,7 @@ from cluster_cli.security.secrets.vault import VaultKey, opens
 
 
 def clusters_with_same_key(workspace: Workspace) -> Iterator[str]:
-    """Yield the other clusters on this machine whose secrets this cluster's key decrypts."""
+    """Yield the other clusters on this machine whose secrets can be decrypted with this cluster's key."""
     key = VaultKey.of(workspace.paths.name)
     text = key.existing(workspace.paths.secrets)
     for row in used_clusters(user_state_path("cluster")):

@@ -1,4 +1,4 @@
-"""Change nodes in the topology file, if the result is valid and changes nothing else."""
+"""Change nodes in the topology file. Refuse if the result is invalid, or if other nodes would change too."""
 
 import os
 from collections.abc import Callable, Sequence

@@ -65,7 +65,7 @@ def read(destinations: Sequence[str], ssh_config: Path | None = None) -> list[Ma
         "databases": Program(source("databases")),
         "replication": Program((PROGRAMS / "database.py").read_text()),
     }
-    # only this user can read it, and its path is short enough for a socket
+    # Only this user can read the directory, and its path is short enough for ssh's control sockets.
     with TemporaryDirectory(prefix="adopt") as sockets:
         hosts = [host(name, row, options, sockets) for name, row in known.items()]
         outcomes = collect_all((each, programs) for each in hosts)

@@ -1,4 +1,4 @@
-"""Values of a new topology, with the configuration lines on the machines from which they come.
+"""Values of a new topology. Each value records the configuration lines that it came from.
 
 Each configuration line must be expressed in the topology, match a setting that the cluster makes anyway, or be
 listed for the user to review. Because every value records its source lines, any line in none of these groups can
@@ -69,7 +69,7 @@ class OmitError(Exception):
 
 
 def plain(value: Any) -> Any:
-    """Return a value without the lines from which its parts come."""
+    """Return a value with all `From` wrappers removed, at any depth."""
     if isinstance(value, From):
         return plain(value.value)
     if isinstance(value, dict):

@@ -78,7 +78,7 @@ def common_ssh(settings: Sequence[Mapping[str, Any]]) -> dict[str, Any]:
 
 
 def node(machine: Machine, address: IPv4Address, common: Mapping[str, Any]) -> dict[str, Any]:
-    """Return the entry of a node. `common` has the SSH settings that all nodes share, which are not repeated."""
+    """Return the entry of a node. It omits the SSH settings in `common`, which all nodes share."""
     ssh = {key: value for key, value in ssh_settings(machine, str(address)) if key not in common}
     if key := machine.configuration["host_key"]:
         ssh["host_key"] = key
@@ -93,7 +93,7 @@ def system(machines: Sequence[Machine]) -> dict[str, Any]:
 
 
 def other_systems(machines: Sequence[Machine]) -> Iterator[Left]:
-    """Yield the time zones and locales that change, because a topology has one for all nodes."""
+    """Yield the time zones and locales that will change, because a topology sets the same ones on all nodes."""
     common = system(machines)
     for machine in machines:
         for field, (key, file) in {

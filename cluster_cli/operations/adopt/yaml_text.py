@@ -1,4 +1,4 @@
-"""Write a topology as YAML, with a comment after each value that names the line from which it comes."""
+"""Write a topology as YAML. A comment after each value names the configuration line that the value came from."""
 
 import json
 import re
@@ -33,7 +33,7 @@ def flow(value: Any) -> str:
 
 
 def has_comment(value: Any) -> bool:
-    """Return whether a part of a value has a comment or several lines."""
+    """Return whether any part of a value has a comment or spans several lines."""
     if isinstance(value, dict):
         return any(map(has_comment, value.values()))
     return (

@@ -1,4 +1,4 @@
-"""An archive of the cluster's own files, with which another control machine can take over.
+"""An archive of the cluster's own files. Another control machine can use it to take over.
 
 The "own files" are what the control machine needs to manage the cluster: the topology, the files that it refers
 to, the secrets, the vault keys and the known host keys.

@@ -1,4 +1,4 @@
-"""Keep encrypted copies of the topology and the secrets (see bundle.py) on nodes without a backup repository."""
+"""Keep encrypted copies of the topology and secrets (see bundle.py) on nodes that have no backup repository."""
 
 import json
 from collections.abc import Iterable

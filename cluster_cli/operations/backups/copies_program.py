@@ -13,7 +13,7 @@ from pathlib import Path
 from typing import Any
 
 FOLDER = Path("/var/lib/cluster/own-files")
-BACKUP_PROGRAM = Path("/usr/local/lib/cluster/backup")  # on backup nodes, which have the files in their repository
+BACKUP_PROGRAM = Path("/usr/local/lib/cluster/backup")  # only on backup nodes; it reads their repository
 ENCRYPTED = "$ANSIBLE_VAULT;"
 KEPT = 5  # versions
 Row = dict[str, Any]

@@ -33,8 +33,8 @@ COUNT_CLIENTS = """
 SELECT COUNT(*) FROM information_schema.processlist
 WHERE user NOT IN ('', 'system user', 'event_scheduler', 'root', 'mysql') AND user NOT LIKE 'cluster%'
 """
-# These options dump a consistent snapshot of all InnoDB rows, and its GTID position. To get it, MySQL blocks
-# writes for a moment.
+# These options dump a consistent snapshot of all InnoDB rows, and its GTID position. To read the position,
+# MySQL blocks writes for a moment.
 PROGRAMS = {
     "mariadb": (
         "mariadb-dump",
@@ -65,7 +65,7 @@ Tables = Mapping[str, Sequence[str]]  # table names by schema
 
 @dataclass(frozen=True)
 class DumpRequest:
-    """The parameters of a dump. Without schemas and tables, all but the system schemas are dumped.
+    """The parameters of a dump. If it names no schema and no table, all non-system schemas are dumped.
 
     Attributes:
         into: The file to write, or the directory in which to create it.
@@ -168,7 +168,7 @@ def new_file(into: Path, name: str) -> Path:
 
 
 def node_to_dump(live: Live, wanted: str | None) -> str:
-    """Return the node to dump. Raises ClusterError if no node, or the selected one, is suitable."""
+    """Return the node to dump. Raises ClusterError if `wanted` is unsuitable, or if no node is suitable."""
     if wanted:
         refuse_unknown(live, wanted)
     answers = outcomes(live, live.nodes, question(live.database))

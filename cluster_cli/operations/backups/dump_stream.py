@@ -19,9 +19,9 @@ from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.contract.host import Host
 from cluster_cli.nodes import ssh
 
-# This program runs on the node. It comments out the statement with which mysqldump disables the binary log during
-# loading, because replicas would otherwise not get the data. If the dump fails, the program does not finish the
-# gzip stream, so that the receiver notices the failure.
+# This program runs on the node. mysqldump writes a statement that disables the binary log while the dump is
+# loaded. The program comments it out, because replicas would otherwise not get the data. If the dump fails, the
+# program does not finish the gzip stream, so that the receiver notices the failure.
 PROGRAM = r"""
 import json, re, subprocess, sys, time, zlib
 command, rate = json.loads({arguments!r})
@@ -172,8 +172,8 @@ def incomplete_dump(
 def atomic_file(target: Path) -> Iterator[IO[bytes]]:
     """Open a temporary file that only the user can read. It is renamed to `target`, or deleted after an error.
 
-    If the process is killed, a file remains that begins with a dot and ends in `.part`. Raises ClusterError if the
-    disk is full, or if `target` exists by then.
+    If the process is killed, the temporary file `.NAME.*.part` remains. Raises ClusterError if the disk is full,
+    or if `target` already exists when the file is to be renamed.
     """
     try:
         number, name = tempfile.mkstemp(dir=target.parent, prefix=f".{target.name}.", suffix=".part")

@@ -133,7 +133,7 @@ def forward(sender: "subprocess.Popen[bytes]", receiver: "subprocess.Popen[bytes
 
 
 def not_restored(source: Host, copy: str, output: bytes) -> ClusterError:
-    """Return the error for a failed restore. Its reason is the last line of `output`, a process's error output."""
+    """Return the error for a failed restore. The reason is the last line of `output` (a process's stderr)."""
     why = output.decode(errors="replace").strip().split("\n")[-1]
     return ClusterError(
         f"{copy} could not be restored", where=source.name, why=why, hint="existing files were not changed"
@@ -146,8 +146,8 @@ def restore_in_place(
     """Restore files to their original paths on all their nodes. Existing files are moved aside.
 
     If the file set has snapshots of a service, the service is stopped while its files are replaced. An interrupted
-    restore is continued. With `absent`, only missing paths are restored, and a service only if it has no data.
-    Raises ClusterError: exit 2 without confirmation, 1 if a node fails.
+    restore is continued. With `absent`, only missing paths are restored, and snapshots are restored only if the
+    service has no data. Raises ClusterError: exit 2 without confirmation, 1 if a node fails.
     """
     source, files = source_node(workspace, request), file_set(workspace, name)
     backups = selected_backups(workspace, source, name, request)

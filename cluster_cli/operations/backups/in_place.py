@@ -79,7 +79,7 @@ def undo(workspace: Workspace, request: RestoreRequest, yes: bool) -> RestoreRes
 
 
 def refuse_missing_data(note: Note, states: Mapping[str, exchange.DataState]) -> None:
-    """Raise ClusterError if a node no longer has the previous data that the restore moved aside on every node.
+    """Raise ClusterError if any node has lost the previous data that the restore moved aside.
 
     After an undo, that node would still have the restored data while the others had the previous data. The
     database cannot start with such a mix.
@@ -201,7 +201,7 @@ def resumed_request(note: Note, request: RestoreRequest) -> NodeRequest:
 
 
 def seed_of(live: Live) -> str:
-    """Return the seed, the first node to get the restored data: the primary, or else the database's first node."""
+    """Return the node that gets the restored data first: the primary, or else the database's first node."""
     row = described(live.workspace.topology, live.name, outcomes(live, live.nodes, question(live.database)))
     return str(row["primary"] or live.nodes[0])
 

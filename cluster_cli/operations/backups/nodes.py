@@ -27,7 +27,10 @@ Notify = Callable[[str, str], None]
 
 
 def backup_nodes(workspace: Workspace, name: str = "") -> tuple[Host, ...]:
-    """Return all backup nodes, or only those that back up `name`. Raises ClusterError (exit 2) without backups."""
+    """Return all backup nodes, or only those that back up `name`.
+
+    Raises ClusterError (exit 2) if backups are not configured.
+    """
     if workspace.topology.backup is None:
         raise ClusterError(
             "backups are not configured",
@@ -73,7 +76,7 @@ class Selection:
 
 
 def selection(workspace: Workspace, name: str | None) -> Selection:
-    """Return what a name selects; everything without a name. Raises ClusterError (exit 2) for an unknown name."""
+    """Return what a name selects. None selects everything. Raises ClusterError (exit 2) for an unknown name."""
     sets = file_sets(workspace.topology)
     if name is None:
         return Selection(selected_databases(workspace, None), tuple(sets), own=True)

@@ -110,7 +110,10 @@ def selected_node(workspace: Workspace, request: RestoreRequest) -> tuple[Live, 
 
 
 def database_name(workspace: Workspace, request: RestoreRequest) -> str:
-    """Return the named database, or the first one with the node. Raises ClusterError (exit 2) without backups."""
+    """Return the named database, or else the first one that runs on the requested node.
+
+    Raises ClusterError (exit 2) if the database is not backed up.
+    """
     databases = backed_up(workspace.topology)
     with_node = [name for name, database in databases.items() if request.target in database.nodes]
     return (
@@ -144,7 +147,7 @@ def refuse_old_data(live: Live, node: str, state: Mapping[str, Any]) -> None:
 
 
 def node_note(live: Live, node: str, what: str) -> Note:
-    """Return the node's restore note. Raises ClusterError (exit 2) if there is none for this node alone."""
+    """Return the node's restore note. Raises ClusterError (exit 2) if the node was not restored separately."""
     note = notes.read(node_state(live, node)["note"])
     if note is None or not note.node:
         raise ClusterError(
@@ -178,9 +181,9 @@ def resumed_request(note: Note, request: RestoreRequest) -> NodeRequest:
 
 
 def latest_request(backup: str | None) -> NodeRequest:
-    """Return the request that makes a backup node restore to the latest position from which a node can catch up.
+    """Return the request to restore to the latest position from which a database node can catch up.
 
-    The key `seat` also asks for that replication position, which the answer has under the same key.
+    The key `seat` asks the backup node to report this replication position. The reply has it under `seat` too.
     """
     return {"backup": backup or "", "gtid": "", "at": "", "seat": True}
 
@@ -188,10 +191,10 @@ def latest_request(backup: str | None) -> NodeRequest:
 def latest_source(
     workspace: Workspace, request: RestoreRequest, live: Live
 ) -> tuple[Host, dict[str, Any], NodeRequest]:
-    """Return the backup node to restore from, its restore plan, and the request for it.
+    """Return the backup node to restore from, its restore plan, and the request to send to this node.
 
-    That is the node that the user selected, or else the one with the latest data. If no node can do the restore,
-    the first node's ClusterError is raised.
+    The backup node is the one that the user selected, or else the one with the latest data. If no node can do the
+    restore, the first node's ClusterError is raised.
     """
     hosts = (source_node(workspace, request),) if request.node else backup_nodes(workspace, live.name)
     restore_point = latest_request(request.backup)

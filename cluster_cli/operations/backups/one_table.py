@@ -118,7 +118,7 @@ def new_table_name(table: str, purpose: str, now: datetime) -> str:
 
 
 def copy_table(servers: Servers, name: tuple[str, str], new_table: str) -> int:
-    """Copy the table with a temporary name, compare the checksums, and rename it. Return the number of rows.
+    """Copy the table under a temporary name, compare the checksums, and rename it. Return the number of rows.
 
     Foreign keys and triggers are left out, because the existing table already uses their names.
     """

@@ -180,7 +180,10 @@ def results_by_node(run: Run, hosts: Sequence[Host], step: str) -> list[dict[str
 
 
 def source_host(workspace: Workspace, name: str | None) -> Host:
-    """Return the named node with the files, or the first one. Raises ClusterError (exit 2) for another node."""
+    """Return the node to restore from: the named one, or else the first that keeps the cluster's own files.
+
+    Raises ClusterError (exit 2) if the named node does not keep them.
+    """
     hosts = {host.name: host for host in copy_hosts(workspace)}
     if name and name not in hosts:
         what = f"{name} has no copy of the cluster's own files"

@@ -63,8 +63,8 @@ tar --extract --no-same-owner --directory={0}/.coming && touch {0}/.coming/whole
 INSTALL = """set -e; install -d -m 700 {1}; for name in {2}; do touch {1}/$name; done; mkdir -p -m 700 {0}/locks
 for part in snapshots keys index data config; do [ -e {0}/$part ] || mv {0}/.coming/$part {0}/; done
 rm -rf {0}/.coming; sync"""
-# For a repository in a bucket, which needs no copying. A node that already knows the repository's id continues to
-# use it. On a new node, backups are paused until the data has been restored.
+# This script is for a repository in a bucket, which need not be copied. A node that already knows the repository's
+# id continues to use the repository. On a new node, backups are paused until the data has been restored.
 MARK_WAITING = """set -e; test -e $(dirname {0})/repository && echo known && exit
 install -d -m 700 {0}; for name in {1}; do touch {0}/$name; done; sync"""
 
@@ -112,7 +112,7 @@ def install_host_keys(workspace: Workspace, restored: Path) -> None:
 def repository_owner(workspace: Workspace, node: str, keys: Keys) -> str:
     """Return the backup node whose repository key equals `keys[node]`.
 
-    Raises ClusterError (exit 2) if none has it.
+    Raises ClusterError (exit 2) if no node has this key.
     """
     secrets = Secrets.open(workspace.paths.secrets, workspace.paths.name).entries()
     for host in backup_nodes(workspace):
@@ -131,8 +131,9 @@ def repository_owner(workspace: Workspace, node: str, keys: Keys) -> str:
 def install_repository(rebuilt: Rebuilt, run: Run, reachable: Sequence[str]) -> None:
     """Copy the repository to its backup node, unless the node already has one.
 
-    Backups of its databases are then paused until they have been restored. The repository becomes valid only when
-    the copy is complete. Raises ClusterError if the copy fails, or if the target directory contains other files.
+    The backups of each database are then paused until the database has been restored. The repository becomes valid
+    only when the copy is complete. Raises ClusterError if the copy fails, or if the target directory contains
+    other files.
     """
     node = rebuilt.store.node
     if node not in reachable:
@@ -197,7 +198,7 @@ def names_to_restore(rebuilt: Rebuilt) -> str:
 
 
 def copy_repository(source: Source, host: Host, command: str) -> None:
-    """Copy a repository to a node as a tar stream. Raises ClusterError for one in a bucket."""
+    """Copy a repository to a node as a tar stream. Raises ClusterError if the repository is in a bucket."""
     if isinstance(source, s3.Credentials):
         raise ClusterError(
             f"the repository is in a bucket, but {host.name} needs it in {host.vars['backup_store']}",
@@ -227,7 +228,7 @@ def copy_failed(host: Host, reply: str) -> ClusterError:
 def finish_restores(rebuilt: Rebuilt, plain: bool) -> Mapping[str, str]:
     """Finish interrupted restores of whole databases.
 
-    Until then, their servers do not start, not even with `up`.
+    While a restore is unfinished, the database's servers do not start, not even with `up`.
     """
     return {
         name: restore_database(rebuilt, name, (), plain)
@@ -277,7 +278,7 @@ def restore(rebuilt: Rebuilt, plain: bool) -> Mapping[str, str]:
 
 
 def restore_any(rebuilt: Rebuilt, name: str, rows: Sequence[Mapping[str, Any]], plain: bool) -> str:
-    """Restore a database, or files of nodes."""
+    """Restore a database or a file set."""
     topology = rebuilt.workspace.topology
     if name in file_sets(topology):
         return restore_file_set(rebuilt, name, rows, plain)
@@ -332,9 +333,9 @@ def refuse_other_data(live: Live, rows: Sequence[Mapping[str, Any]], backup_node
 def best_request(
     rebuilt: Rebuilt, name: str, rows: Sequence[Mapping[str, Any]], plain: bool
 ) -> RestoreRequest | None:
-    """Return the request for the best restore point that the backup node can reach, or None without a backup.
+    """Return the request for the best restore point that the backup node can reach.
 
-    Raises ClusterError if the node can reach none of them.
+    Returns None if there is no backup. Raises ClusterError if there are backups, but no point can be reached.
     """
     source = rebuilt.workspace.inventory.host(rebuilt.store.node)
     refused: ClusterError | None = None
@@ -380,7 +381,7 @@ def transaction_count(position: str) -> int:
 
 
 def restore_file_set(rebuilt: Rebuilt, name: str, rows: Sequence[Mapping[str, Any]], plain: bool) -> str:
-    """Restore missing files of nodes."""
+    """Restore the files of a file set that are missing on the nodes."""
     if not any(row["kind"] == "files" and row["files"] == name for row in rows):
         resume_backups(rebuilt, name)
         return "were never backed up"

@@ -169,7 +169,7 @@ def sheet_without_backups(workspace: Workspace) -> str:
 
 
 def credential_lines(access: Credentials | None) -> str:
-    """Return the credentials for a bucket as lines; empty for a directory."""
+    """Return the credentials for a bucket as lines, or "" if the repository is in a directory."""
     if access is None:
         return ""
     rows = [
@@ -215,7 +215,7 @@ def with_check(key: str) -> str:
 
 
 def check(key: str) -> str:
-    """Return the first digits of the key's SHA-256, which reveal almost nothing of its 256 bits."""
+    """Return the first digits of the key's SHA-256. They reveal almost nothing about the 256-bit key."""
     return hashlib.sha256(key.encode()).hexdigest()[:CHECK_CHARACTERS]
 
 
@@ -233,7 +233,7 @@ def sheet_recovery_key(text: str, where: str) -> str:
 
 
 def all_keys(text: str, where: str) -> dict[str, str]:
-    """Return the keys in a sheet, which may be incomplete. Raises ClusterError (exit 2) if one is mistyped."""
+    """Return the keys in a sheet, even if some are missing. Raises ClusterError (exit 2) if a key is mistyped."""
     return {
         OWN_FILES_KEY if name == RECOVERY_KEY else node: value
         for node, name, value in entries(text, where)

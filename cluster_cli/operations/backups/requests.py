@@ -21,8 +21,8 @@ TRIES = 2
 def run_request(host: Host, verb: str, database: str, request: Mapping[str, Any], tell: Notify) -> dict[str, Any]:
     """Store a request on a backup node, run the job that reads it, and return a result like that of `run_unit`.
 
-    If an interrupted command left the job running, this waits for it. That result is only used if the job had the
-    same request. Raises ClusterError if the request cannot be stored.
+    If an interrupted command left the job running, wait for the job to end. Its result is used only if it had the
+    same request; otherwise the job is run again. Raises ClusterError if the request cannot be stored.
     """
     for _ in range(TRIES):
         write_request(host, FILES[verb].format(database), request)
@@ -35,7 +35,7 @@ def run_request(host: Host, verb: str, database: str, request: Mapping[str, Any]
 
 
 def write_request(host: Host, name: str, request: Mapping[str, Any]) -> None:
-    """Store a request on the node. Raises ClusterError unless the node then has exactly this one."""
+    """Store a request on the node. Raises ClusterError if the stored file differs from the request."""
     text = json.dumps(request)
     stored = ssh_run(host, WRITE.format(name), stdin=text)
     if stored != text:

@@ -1,4 +1,4 @@
-"""`cluster restore`: restore a database to a point in time, to a separate instance on a backup node."""
+"""`cluster restore`: restore a database to a point in time, as a separate instance on a backup node."""
 
 import json
 import re

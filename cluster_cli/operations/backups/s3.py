@@ -30,7 +30,7 @@ class Credentials:
         secret: The secret access key.
         region: The S3 region, or "" for restic's default.
         lookup: The bucket addressing style, "dns" or "path", or "" for restic's default.
-        authority: The CA certificates of the S3 service in PEM format, or "" if this machine already trusts it.
+        authority: The S3 service's CA certificates in PEM format, or "" if this machine already trusts the CA.
     """
 
     repository: str

@@ -1,9 +1,9 @@
 """The stages to restore a running database, and to undo that.
 
-Steps that can fail come first: the data is restored on a backup node and copied to the seed, which is the first
-database node to get it (a Galera group also gets it on a second node). Only then are writes blocked (the database
-is "fenced"), the servers are stopped, and the data is replaced. Applications can write again as soon as a write
-would survive the loss of a node. The remaining nodes copy the data meanwhile.
+Steps that can fail come first: the data is restored on a backup node and copied to one database node, the "seed".
+In a Galera group, it is also copied to a second node. After that, writes are blocked (the database is "fenced"),
+the servers are stopped, and the data is replaced. Applications can write again as soon as a write would survive
+the loss of a node. The remaining nodes copy the data meanwhile.
 
 A file on the nodes, the "note", records the progress. Each stage can be repeated, and does only what is missing.
 
@@ -168,7 +168,7 @@ def fetch_last_logs(job: Job) -> None:
 
 
 def record_next_numbers(job: Job, running: Sequence[str]) -> None:
-    """Record in the note which transaction numbers to use next, beyond all used ones."""
+    """Record in the note which transaction numbers to use next. They are higher than all used ones."""
     if job.live.database.engine == "mariadb":
         if not job.note.sequence:
             job.update_note(sequence=next_sequence(job.live, running))
@@ -183,8 +183,8 @@ def record_next_numbers(job: Job, running: Sequence[str]) -> None:
 def avoid_used_numbers(job: Job, next_number: int) -> None:
     """Choose a higher first transaction number if the live database has passed the planned one meanwhile.
 
-    The restored data was prepared with the planned number. So only the seed's copy is used then, and all other
-    nodes copy from the seed.
+    The restored data was prepared with the planned number. So if the number changes, only the seed uses its
+    prepared copy, and all other nodes copy from the seed.
     """
     if next_number - MILLION > job.note.sequence:
         job.live.tell(
@@ -226,7 +226,7 @@ def write_position(job: Job, nodes: Sequence[str]) -> None:
 
 
 def stop_servers(live: Live) -> None:
-    """Stop all servers and prevent their start. Also stop the arbiter, which would keep the old group alive."""
+    """Stop all servers and block restarts. Also stop the arbiter, which would keep the old group alive."""
     if arbiter := getattr(live.database, "arbiter", None):
         live.run(arbiter, "systemctl stop garb", seconds=60)
     step_on_all(live, live.nodes, "stop")
@@ -251,7 +251,7 @@ def mark_new_history(live: Live, to: str, seed: str) -> None:
 
 
 def start_with_restored_data(job: Job) -> None:
-    """Start the seed, and let enough nodes copy its data so that a write survives the loss of a node."""
+    """Start the seed, and copy its data to enough nodes so that a write survives the loss of a node."""
     live, note = job.live, job.note
     if note.phase == notes.FILLING:
         return
@@ -271,7 +271,7 @@ def start_with_restored_data(job: Job) -> None:
 def nodes_needed(live: Live, seed: str) -> tuple[str, ...]:
     """Return the nodes that must have the data before applications may write.
 
-    A write must survive the loss of any node. Most modes also need all nodes to choose the primary.
+    A write must survive the loss of any node. In most modes, the primary can only be chosen once all nodes run.
     """
     others = [node for node in live.nodes if node != seed]
     return (seed, *others[:1]) if mode_of(live).starts_on_two else live.nodes
@@ -317,7 +317,7 @@ def allow_writes_unless_fenced(job: Job) -> None:
 
 
 def copy_to_others(job: Job) -> None:
-    """Let the other nodes copy the data while applications use it. Then start a full backup."""
+    """Make the other nodes copy the data while applications use the database. Then start a full backup."""
     live = job.live
     if set(nodes_needed(live, job.note.seed)) != set(live.nodes):
         join_nodes(live, live.nodes)

@@ -10,7 +10,7 @@ from cluster_cli.nodes import ssh
 from cluster_cli.topology.backup import FileSet
 
 SECONDS = 900.0  # a server saves its data before it stops, and loads it when it starts
-# A node can have the unit without using it.
+# A node can have the unit installed without using it, so skip a unit that is not enabled.
 COMMAND = "if systemctl is-enabled --quiet {1}; then systemctl {0} {1}; fi"
 
 

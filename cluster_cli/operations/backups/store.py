@@ -20,7 +20,7 @@ from cluster_cli.topology.backup import OWN_FILES
 
 SFTP = "sftp:"
 META = "meta:"
-# the parts of a repository to copy; `locks` could be stale
+# The parts of a repository to copy. `locks` is left out, because its locks could be stale.
 PARTS = ("config", "keys", "snapshots", "index", "data")
 READ_ONLY = ("--no-lock", "--no-cache", "--password-file", "/dev/stdin")
 LIST_SECONDS = 600.0
@@ -109,9 +109,9 @@ def copy_over_sftp(host: str, path: str, folder: Path) -> None:
 
 
 def restic(source: Source, key: str, *words: str) -> "subprocess.CompletedProcess[bytes]":
-    """Run restic for a repository that is only read. The key is passed on standard input.
+    """Run restic on a repository in read-only mode. The key is passed on standard input.
 
-    Raises ClusterError if restic is missing, or if it does not end.
+    Raises ClusterError if restic is missing, or if it times out.
     """
     if not shutil.which("restic"):
         raise ClusterError(
@@ -146,7 +146,7 @@ def restic_error(done: "subprocess.CompletedProcess[bytes]") -> str:
 
 
 def read(source: Source, keys: Keys) -> Store:
-    """Open a repository with the keys of a sheet. Raises ClusterError if no key fits, or if it is invalid."""
+    """Open a repository with the keys of a sheet. Raises ClusterError if it is invalid, or if no key fits."""
     error = ""
     for node, key in keys.items():
         if node == OWN_FILES_KEY:

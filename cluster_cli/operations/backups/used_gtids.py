@@ -19,7 +19,7 @@ GTID_SETS = (
 
 
 def next_sequence(live: Live, running: Sequence[str]) -> int:
-    """Return the next sequence number for MariaDB GTIDs: more than a million beyond all used ones."""
+    """Return the next sequence number for MariaDB GTIDs: more than a million above the highest used one."""
     domain, numbers = domain_id(live.workspace.topology, live.name), [0]
     for position in (*node_answers(live, running, BINLOG_POSITION), *backup_positions(live)):
         numbers += gtid_numbers.sequences(position, domain)

@@ -45,7 +45,7 @@ class Balancer:
         self._on_all(f"systemctl reload {self.engine}")
 
     def drain(self, server: str, seconds: float) -> None:
-        """Send no new clients to `server`, given as "BACKEND/SERVER", for `seconds`.
+        """Stop sending new clients to `server` ("BACKEND/SERVER"), and resume after `seconds`.
 
         Raises ClusterError on failure.
         """

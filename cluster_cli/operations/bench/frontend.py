@@ -1,4 +1,4 @@
-"""Measure a frontend, or a web server without a load balancer, with requests for one page."""
+"""Measure a frontend, or a web server that has no load balancer, by requesting one page repeatedly."""
 
 from functools import partial
 
@@ -13,7 +13,7 @@ CLIENTS, SECONDS = 4, 1  # the number of clients and the duration of the test fo
 
 
 def measure_frontend(run: Run, target: Target, settings: Settings) -> Measured:
-    """Send requests to a frontend, and check that clients stay with their server if the topology asks for it."""
+    """Send requests to a frontend. If its default backend is sticky, check that clients stay with their server."""
     url = target.address.rstrip("/") + settings.path
     load = partial(
         wrk.load, url, target.host, settings.host, connections=settings.connections, seconds=settings.seconds
@@ -45,7 +45,7 @@ def add_stickiness(run: Run, target: Target, url: str, settings: Settings, found
 def by_source(found: Measured) -> Sticky:
     """Return the result for `sticky: source`.
 
-    All requests came from one address, so one server should have all.
+    All requests came from one address, so they should all have gone to one server.
     """
     sent = found.parts[NORMAL].requests - found.parts[NORMAL].failed
     return Sticky("source", 1, sent, max(0, sent - max((each.requests for each in found.servers), default=0)))

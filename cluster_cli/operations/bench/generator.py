@@ -50,7 +50,7 @@ def generate(words: Sequence[str], files: Mapping[str, str], host: Host | None, 
 
 
 def ask(command: Sequence[str], text: str, seconds: float) -> tuple[str, str]:
-    """Return the output and the errors of a program that ends when its standard input is closed."""
+    """Send `text` to a program, and return its stdout and stderr. Closing its standard input stops the program."""
     with (
         tempfile.TemporaryFile("w+", encoding="utf-8", errors="replace") as errors,
         subprocess.Popen(
@@ -59,7 +59,7 @@ def ask(command: Sequence[str], text: str, seconds: float) -> tuple[str, str]:
             stdout=subprocess.PIPE,
             stderr=errors,
             text=True,
-            start_new_session=True,  # Ctrl-C reaches only this command, which then stops the program
+            start_new_session=True,  # Ctrl-C reaches only `cluster`, which then stops the program
         ) as process,
     ):
         assert process.stdin

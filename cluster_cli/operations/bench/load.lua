@@ -1,4 +1,4 @@
--- Prints the result of wrk as JSON, because its own output is rounded. Latencies are in milliseconds.
+-- Prints the result of wrk as JSON, because wrk's usual output is rounded. Latencies are in milliseconds.
 local percentiles = {50, 75, 90, 95, 99, 99.9}
 
 function done(summary, latency)

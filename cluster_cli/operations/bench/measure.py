@@ -74,7 +74,7 @@ def attempt(load: Callable[[], Load]) -> Load:
 
 
 def change(run: Run, balancer: Balancer, found: Measured, settings: Settings, load: Callable[[], Load]) -> None:
-    """Send load during a reload, and then while a server is drained if another server can take its clients."""
+    """Send load during a reload, and then during a drain. Skip the drain if no other server can take over."""
     with run.stage(RELOAD, "reload the load balancer"), meanwhile(balancer.reload):
         found.parts[RELOAD] = attempt(load)
     server = balancer.expendable({(each.backend, each.server): each.requests for each in found.servers})

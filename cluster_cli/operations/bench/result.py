@@ -55,7 +55,7 @@ class Measured:
         }
 
     def exceeds(self, percent: float) -> bool:
-        """Return whether more requests failed in a part than the objective permits."""
+        """Return whether more than `percent` percent of the requests failed in any part."""
         return any(load.failed_percent > percent for load in self.parts.values())
 
 

@@ -53,7 +53,7 @@ def shares(topology: Topology, backends: Mapping[str, Backend], before: Counts, 
 
 
 def by_weight(topology: Topology, backend: Backend) -> Mapping[str, float]:
-    """Return the expected share of each server in percent; empty if the weights do not decide."""
+    """Return the expected share of each server in percent; empty if the backend does not balance by weight."""
     if backend.one_at_a_time or backend.sticky == "source" or backend.balance == "source":
         return {}
     weights = {

@@ -1,4 +1,4 @@
--- Each thread is a client that keeps the cookie of the load balancer, which names its server.
+-- Each thread is a client that keeps the load balancer's cookie. The cookie names the client's server.
 -- Argument: the name of the cookie. Prints a JSON array for each client: server, requests, and how often it was moved.
 local threads = {}
 

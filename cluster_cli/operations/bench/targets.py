@@ -109,7 +109,7 @@ def find(known: Sequence[Target], name: str) -> Target:
 
 
 def refuse_serving(topology: Topology, target: Target, node: str) -> None:
-    """Raise ClusterError (exit 2) for a node that would send load to itself, which would falsify the result."""
+    """Raise ClusterError (exit 2) if `node` serves the target: sending load to itself would distort the result."""
     if node in target.nodes:
         others = [name for name in topology.nodes if name not in target.nodes]
         hint = f"use another node: --clients-on {others[0]}" if others else "run it on this machine"

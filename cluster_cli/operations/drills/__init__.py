@@ -1,1 +1,1 @@
-"""Drills: inject faults, measure them as clients do, and compare the result with the objectives."""
+"""Drills: inject faults, measure their effect on clients, and compare the result with the objectives."""

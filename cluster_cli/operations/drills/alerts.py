@@ -30,7 +30,7 @@ class Noticed:
 
 
 def shortest(topology: Topology) -> int:
-    """Return how many seconds a fault must last so that monitoring certainly measures it; 0 without monitoring."""
+    """Return how many seconds a fault must last for monitoring to be sure to see it; 0 without monitoring."""
     return math.ceil(MEASUREMENTS * topology.monitoring.interval / SECOND) + 2 if topology.monitoring else 0
 
 

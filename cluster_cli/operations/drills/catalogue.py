@@ -57,7 +57,8 @@ def _drills(topology: Topology) -> Iterator[Drill]:
 def needs_force(target: DrillTarget, fault: Fault, targets: Sequence[DrillTarget]) -> str:
     """Return why a drill needs --force, or "" if it does not.
 
-    It does if the fault is harmful in itself, or if a service on the affected nodes would not survive it.
+    A drill needs --force if its fault is harmful in itself, or if a service on the affected nodes would not
+    survive the fault.
     """
     if reason := fault.needs_force or too_many(target, fault.nodes) or target.not_survived.get(fault.name, ""):
         return reason
@@ -69,14 +70,17 @@ def needs_force(target: DrillTarget, fault: Fault, targets: Sequence[DrillTarget
 
 
 def too_many(target: DrillTarget, nodes: int) -> str:
-    """Return why a service would not survive the failure of so many nodes; empty if it would."""
+    """Return why a service would not survive the failure of this number of nodes; empty if it would."""
     if target.needs_force or nodes <= target.tolerates:
         return target.needs_force
     return f"only {target.tolerates} of its nodes can fail at a time"
 
 
 def named(known: Sequence[Drill], name: str) -> list[Drill]:
-    """Return the drill with this name, or all of a service. Raises ClusterError (exit 2) if there is none."""
+    """Return the drill with this name. For the name of a service, return its drills that run without --force.
+
+    Raises ClusterError (exit 2) if there is none.
+    """
     found = [drill for drill in known if drill.name == name]
     of_service = [drill for drill in known if drill.target.name == name]
     found = found or [drill for drill in of_service if drill.usual]
@@ -92,7 +96,7 @@ def named(known: Sequence[Drill], name: str) -> list[Drill]:
 
 
 def drawn(known: Sequence[Drill], number: int, seed: int) -> list[Drill]:
-    """Return `number` random drills of those that run without --force. The same seed gives the same drills."""
+    """Pick `number` random drills from those that need no --force. The same seed gives the same drills."""
     possible = [drill for drill in known if drill.usual]
     return random.Random(seed).choices(possible, k=number) if possible else []
 

@@ -1,4 +1,4 @@
-"""Inject the fault of a drill: on one node, on several, one after the other, or on all at once."""
+"""Inject the fault of a drill: on one node, on several nodes in turn, or on all nodes at once."""
 
 import time
 from collections.abc import Sequence
@@ -53,7 +53,7 @@ def all_at_once(run: Run, drill: Drill, breakage: Breakage, settings: Settings) 
 
 
 def one_by_one(run: Run, drill: Drill, breakage: Breakage, settings: Settings) -> dict[str, float]:
-    """Inject the fault on the active node, then on the one that took over. Return its Unix start time by node."""
+    """Inject the fault on the active node, then on the one that took over. Return the Unix start times by node."""
     begins: dict[str, float] = {}
     for number in range(drill.fault.nodes):
         if begins:

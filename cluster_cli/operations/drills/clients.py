@@ -151,7 +151,7 @@ class Clients:
     def failed_from_the_start(self) -> dict[str, str]:
         """Wait until each client has succeeded once. Return the last error of those that have not.
 
-        Raises ClusterError if their process has ended.
+        Raises ClusterError if the process that runs the clients has ended.
         """
         for _ in attempts(FIRST_SECONDS, every=0.1):
             if self.succeeded_since(0) >= set(self.names):

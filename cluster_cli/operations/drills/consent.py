@@ -1,4 +1,4 @@
-"""Refuse drills that the cluster would not survive, and ask for consent on existing machines."""
+"""Refuse drills that the cluster would not survive, and ask for consent before drills on real machines."""
 
 from collections.abc import Sequence
 from datetime import datetime, timedelta
@@ -39,7 +39,7 @@ def refuse(chosen: Sequence[Drill], *, force: bool) -> None:
 
 
 def refuse_without_driver(topology: Topology, node: str) -> None:
-    """Raise ClusterError (exit 2) for a node that cannot run the clients of databases."""
+    """Raise ClusterError (exit 2) for a node that cannot run the test clients of databases."""
     able = [each for database in topology.databases.values() for each in database.nodes]
     if able and node not in able:
         why = "only database nodes have the Python database driver"
@@ -74,7 +74,7 @@ def confirm(workspace: Workspace, chosen: Sequence[Drill], *, force: bool, yes: 
 
 
 def ask(workspace: Workspace, consequence: str, *, force: bool, yes: bool) -> None:
-    """Let the user confirm by typing the cluster's name. Raises ClusterError without the confirmation.
+    """Ask the user to confirm by typing the cluster's name. Raises ClusterError without the confirmation.
 
     No confirmation is needed in a lab, or during the maintenance window. With `force`, it is needed during the
     window too, because a forced action may interrupt clients for as long as it lasts.

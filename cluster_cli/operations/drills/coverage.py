@@ -18,7 +18,7 @@ def is_measured(
 
 
 def clients_of(topology: Topology, target: DrillTarget, clients: Iterable[str]) -> Iterator[str]:
-    """Yield the clients that use a service, also through a load balancer."""
+    """Yield the clients that use a service, directly or through a load balancer."""
     kind, _, name = target.name.partition("/")
     beginnings = {
         "load-balancer": (f"{name}/",),

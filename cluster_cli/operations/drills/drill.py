@@ -27,7 +27,7 @@ BEFORE_SECONDS = 1.0  # how long the clients run before the fault
 # boot.
 LAB_SECONDS, MACHINE_SECONDS = 300.0, 600.0
 STABLE_SECONDS = 4.0
-STATUS_SECONDS = 1.0  # pause between queries of all nodes, which slow down their recovery
+STATUS_SECONDS = 1.0  # pause between status queries, because the queries slow down the recovery of the nodes
 
 
 def perform(run: Run, drill: Drill, guard: Guard, settings: Settings, *, is_last: bool = True) -> Drilled:
@@ -87,7 +87,7 @@ def observe(run: Run, drill: Drill, guard: Guard, settings: Settings) -> Observe
 
 
 def idle_clients(clients: Clients) -> Mapping[str, str]:
-    """Return the clients without an answer, with the reason. Raises ClusterError if no client has one."""
+    """Return the clients that never succeeded, each with its error. Raises ClusterError if no client succeeded."""
     idle = clients.failed_from_the_start()
     if clients.names and set(clients.names) <= set(idle):
         hint = "run the clients on a node: --clients-on NODE"

@@ -19,7 +19,7 @@ LIFE, AGE = timedelta(days=1), timedelta(days=2)
 
 
 def expired_files(workspace: Workspace, host: Host, name: str) -> Mapping[str, str]:
-    """Return the contents of the files of a certificate that expired yesterday, by path."""
+    """Create a certificate that expired yesterday, and return the contents of its files by path."""
     wanted = next(item for item in host.vars["certificates_wanted"] if item["name"] == name)
     names, addresses = split_names([*wanted["names"], *wanted["addresses"]])
     key = ec.generate_private_key(ec.SECP256R1())

@@ -1,4 +1,4 @@
-"""The faults of drills, and the request for the program on the node that injects each."""
+"""The faults of drills. Each fault has a request that tells a program on the node how to inject it."""
 
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
@@ -10,12 +10,12 @@ from cluster_cli.operations.drills.expired_certificate import expired_files
 from cluster_cli.render.workspace import Workspace
 
 Request = Mapping[str, Any]
-KEEP_RUNNING = ("ssh", "cluster-firewall")  # the control machine must reach a frozen node
+KEEP_RUNNING = ("ssh", "cluster-firewall")  # not frozen, so that the control machine can still reach the node
 NO_POWER = "power"  # in a lab, the container engine injects this fault
 JOB_KILLED = "backup-killed"
 VRRP = 112  # its IP protocol number (RFC 5798)
 LOST_PERCENT, DELAY = 20, 100  # share of lost packets, and delay in milliseconds
-# --no-block, because a database server could wait for its group longer than the fault lasts
+# --no-block, because a starting database server could wait for its peers for longer than the fault lasts
 RESTART = ["systemctl", "restart", "--no-block"]
 NONSENSE = "this line is no valid configuration {\n"
 
@@ -49,7 +49,7 @@ class Fault:
             clients for as long as it lasts, or harms data.
         nodes: How many nodes fail, one after the other, and then stay down together. 0 means all nodes at once.
         only_this_service: Whether the node's other services keep working.
-        alerts: The alerts of which at least one must be pending or firing if the fault lasts long enough.
+        alerts: The expected alerts. If the fault lasts long enough, at least one must be pending or firing.
     """
 
     name: str
@@ -69,7 +69,7 @@ def units(victim: Victim) -> list[str]:
 
 
 def process_fault(name: str, what: str, fault: str, alerts: tuple[str, ...] = ()) -> Fault:
-    """Return a fault that affects only the service's systemd unit. `fault` is its name on the node."""
+    """Return a fault that affects only the service's systemd unit. `fault` is the name in the request."""
     return Fault(
         name,
         f"{{unit}} on {{node}} {what}",

@@ -20,14 +20,14 @@ from cluster_cli.base.files import open_private
 from cluster_cli.operations.drills.undo import Leftover, undo
 from cluster_cli.render.workspace import Workspace
 
-SECONDS, PAUSE = 50, 2  # a node may still be booting
+SECONDS, PAUSE = 50, 2  # how long and how often to retry an undo, because a node may still be booting
 
 
 class Guard:
     """The connection of a drill to its guard process.
 
     Attributes:
-        log: The file to which the guard writes what it could not undo after the drill.
+        log: The file to which the guard writes the changes that it failed to undo.
         failures: The changes that could not be undone so far, as error messages.
     """
 
@@ -102,7 +102,7 @@ def main(topology: str) -> None:
     """Wait for the end of the drill, and undo what is left. Print what could not be undone."""
     leftovers = remaining(list(sys.stdin))
     workspace, end = Workspace.open(topology), time.monotonic() + SECONDS
-    with ThreadPoolExecutor(max(1, len(leftovers))) as pool:  # nodes that boot may wait for each other
+    with ThreadPoolExecutor(max(1, len(leftovers))) as pool:  # in parallel: booting nodes may wait for each other
         results = [pool.submit(undo_with_retries, workspace, leftover, end) for leftover in leftovers.values()]
     for error in filter(None, (result.exception() for result in results)):
         print(sentence(error) if isinstance(error, ClusterError) else repr(error), file=sys.stderr)

@@ -1,4 +1,4 @@
-"""Check that a job that a drill has killed succeeds when it is repeated."""
+"""After a drill has killed a job, check that the job succeeds when it is repeated."""
 
 from collections.abc import Iterator
 
@@ -8,12 +8,12 @@ from cluster_cli.nodes import ssh
 from cluster_cli.operations.drills.catalogue import Drill
 from cluster_cli.operations.drills.faults import JOB_KILLED
 
-SECONDS = 600.0  # shorter than the life of the rows of the test clients
-STATE = "systemctl show --property=ActiveState,Job {}"  # a unit that waits for its start is inactive, with a job
+SECONDS = 600.0  # shorter than LATER_SECONDS in undo.py, the time after which the test rows are removed
+STATE = "systemctl show --property=ActiveState,Job {}"  # a queued unit is inactive too, but has a systemd job
 
 
 def job_problems(host: Host, drill: Drill) -> Iterator[str]:
-    """Wait for the end of the repeated job, and yield why it did not succeed. Other drills have no job."""
+    """Wait for the repeated job to end, and yield why it failed. Do nothing if the drill killed no job."""
     if drill.fault.name != JOB_KILLED:
         return
     job = drill.target.job

@@ -78,13 +78,16 @@ def known_alerts(run: Run, drill: Drill, began: float, ended: float) -> Noticed:
 
 
 def failed_checks(run: Run, nodes: Sequence[str] = ()) -> Iterator[str]:
-    """Verify these nodes or all, and yield each failed check. If the verification cannot run, yield that error."""
+    """Verify these nodes, by default all nodes, and yield each failed check.
+
+    If the verification cannot run, yield its error instead.
+    """
     try:
         verified = verify(run.workspace, run.emit, nodes=nodes, redact=run.redact)
     except ClusterError as error:
         yield sentence(error)
         return
-    if verified.interrupted:  # pytest has caught the signal, and the next drill would start
+    if verified.interrupted:  # pytest has caught the signal; raise it again, or the next drill would start
         raise KeyboardInterrupt
     for check in verified.results:
         if check.outcome == "failed":

@@ -30,7 +30,7 @@ def last_drills(state: Path, runs: Iterable[Mapping[str, Any]]) -> list[Row]:
 
 
 def results(path: Path) -> Iterator[Row]:
-    """Yield the drills of a run, the newest first; none if it ended before the first result."""
+    """Yield the drills of a run, the newest first. Yield nothing if the run ended before its first result."""
     try:
         drills = json.loads(path.read_text(encoding="utf-8"))["drills"]
     except (OSError, ValueError):

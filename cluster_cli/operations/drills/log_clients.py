@@ -29,14 +29,14 @@ def log_clients(workspace: Workspace, target: DrillTarget) -> Iterator[Clients]:
 
 
 def records_on_receivers(workspace: Workspace, clients: Clients) -> dict[str, list[set[int]]]:
-    """Wait for the records to arrive. Return, by client, the IDs of those that each receiver has."""
+    """Wait for the records to arrive. Return, by client, the IDs of the records that each receiver has."""
     logs = workspace.topology.logs
     receivers = [workspace.host(node) for node in (logs.nodes if logs else ())]
     return {each["name"]: arrived(receivers, each["mark"], clients) for each in clients.request.get("log", ())}
 
 
 def arrived(receivers: Sequence[Host], mark: str, clients: Clients) -> list[set[int]]:
-    """Return the numbers of the records with a mark on each receiver."""
+    """Return, for each receiver, the numbers of its records that contain `mark`."""
     wanted, rows = {result.number for result in clients.results}, list[set[int]]()
     search = f"grep -rhos '{mark} [0-9]*' {STORE}/logs; true"
     for _ in attempts(ARRIVE_SECONDS, every=2):

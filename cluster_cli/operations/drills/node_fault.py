@@ -1,4 +1,4 @@
-"""Start a fault on a node. It runs as a systemd unit with a time limit, so it ends even if the drill is killed."""
+"""Start a fault on a node, as a systemd unit with a time limit. So the fault ends even if the drill is killed."""
 
 import json
 import time
@@ -93,7 +93,7 @@ def start(victim: Victim, request: Mapping[str, Any], seconds: float) -> float:
     asked = time.time()
     answer = ssh.run(victim.host, "exec python3 -I -", stdin=program, timeout=30)
     if request["fault"] == NO_POWER and not answer.reached:
-        return asked  # the connection ended with the node
+        return asked  # the node went down, which ended the connection
     if answer.rc:
         why = answer.err.strip().split("\n")[-1] or f"exit code {answer.rc}"
         kind = ImpossibleError if why.startswith(REFUSED) else FaultError

@@ -14,7 +14,7 @@ WORDS = {
     "ended": "fault ended",
     "healthy": "healthy",
 }
-# in seconds: the timeline starts BEFORE the fault began, and shows at least SHORTEST after that
+# The timeline starts BEFORE seconds before the fault begins, and ends at least SHORTEST seconds after it begins.
 BEFORE, SHORTEST = 1.0, 5.0
 TONES = {PASSED: "ok", FAILED: "bad", IMPOSSIBLE: "warn", UNMEASURED: "warn"}
 ENDS = {

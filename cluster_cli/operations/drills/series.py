@@ -21,7 +21,7 @@ LOG = "not-undone.txt"
 
 
 def run_all(run: Run, chosen: Sequence[Drill], settings: Settings, *, seed: int) -> dict[str, Any]:
-    """Run the drills until one leaves the cluster broken. Return the document with all results."""
+    """Run the drills, but stop if one leaves the cluster broken. Return the document with all results."""
     found: list[Drilled] = []
     with Guard(run.workspace, run.folder.path / LOG) as guard:
         for number, drill in enumerate(chosen, 1):

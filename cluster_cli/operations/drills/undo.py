@@ -1,4 +1,4 @@
-"""Undo what a drill has changed. Each function can run again, also if there is nothing to undo."""
+"""Undo what a drill has changed. Each function is safe to repeat, even if there is nothing to undo."""
 
 from collections.abc import Callable, Mapping
 
@@ -21,8 +21,8 @@ TIMER, LATER_SECONDS = "cluster-drill-rows", 900  # longer than a drill
 LATER = """[ "$({client} -e 'SELECT @@global.read_only')" != 0 ] || {client} -e '{remove}'"""
 END_SECONDS = 60
 STOP = "systemctl stop cluster-drill"
-# Ending a fault deletes its request file. If that file still exists, the ending failed and is repeated. Without
-# the file, there is no active fault, and only the directory is removed.
+# Ending a fault deletes its request file. If the file still exists, the last attempt failed, so try again. If the
+# file is missing, no fault is active, and only the directory is removed.
 END_AGAIN = f"if [ -e {REQUEST} ]; then exec python3 -IB {FOLDER}/program end; fi; rm -rf {FOLDER}"
 
 
@@ -34,7 +34,7 @@ def start(workspace: Workspace, leftover: Leftover) -> None:
 
 
 def end(workspace: Workspace, leftover: Leftover) -> None:
-    """End a fault on a node now, without waiting for its time limit. If an earlier ending failed, repeat it."""
+    """End a fault on a node now, without waiting for its time limit. If an earlier attempt failed, try again."""
     host = workspace.host(leftover["node"])
     answer = ssh.run(host, STOP, timeout=END_SECONDS)
     if answer.rc == 0 or "not loaded" in answer.err:

@@ -94,7 +94,7 @@ def has_state(asked: Mapping[str, Any]) -> bool:
 
 
 def changes(samples: Mapping[str, list[Sample]], since: float) -> Iterator[tuple[float, str, str]]:
-    """Yield each change of a node after a moment, as (time, node, sentence), in order."""
+    """Yield each state change of a node after the Unix time `since`, as (time, node, sentence), in order."""
     found = (
         (after.at, node, text)
         for node, rows in samples.items()

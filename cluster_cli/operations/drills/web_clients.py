@@ -1,4 +1,4 @@
-"""The test clients that a drill runs against frontends, and against web servers without a load balancer."""
+"""The test clients that a drill runs against frontends, and against web servers that have no load balancer."""
 
 from collections.abc import Iterator
 from urllib.parse import urlsplit
@@ -20,10 +20,10 @@ def root_certificate(workspace: Workspace) -> str:
 
 
 def web_clients(workspace: Workspace) -> Iterator[ClientSettings]:
-    """Yield a test client for each frontend, and for each web server without a load balancer.
+    """Yield a test client for each frontend, and for each web server that has no load balancer.
 
-    Frontends of databases and caches are skipped: they have their own test clients, which log in. A database
-    server would block a load balancer from which connections are opened without a login.
+    Frontends of databases and caches are skipped: they have their own test clients, which log in. A web client
+    would connect without logging in, and the database server would then block the load balancer's address.
     """
     trusted = root_certificate(workspace)
     for endpoint in endpoints(workspace.topology, workspace.inventory):

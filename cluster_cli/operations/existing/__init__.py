@@ -1,1 +1,1 @@
-"""Existing databases and services on the machines of a cluster."""
+"""Databases and services that were on the machines before `cluster` set them up."""

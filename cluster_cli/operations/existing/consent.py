@@ -1,4 +1,4 @@
-"""Consent to replace services in use, and its record on the nodes."""
+"""Check that the user agreed to replace services that are in use, and record this consent on the nodes."""
 
 import json
 from collections.abc import Collection, Sequence

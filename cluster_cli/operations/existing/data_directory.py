@@ -41,7 +41,7 @@ class Data:
     def aside(self) -> str:
         """The shell command that stops the server and moves its data aside.
 
-        A mount point cannot be renamed. Its content is moved to a subdirectory instead, which the database server
+        A mount point cannot be renamed. Instead, its content is moved to a subdirectory that the database server
         and state transfers ignore.
         """
         stop = f"systemctl stop {self.engine} && "

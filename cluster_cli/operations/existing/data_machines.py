@@ -1,4 +1,4 @@
-"""Record on the control machine which existing machines have the data of each database.
+"""Record on the control machine which real (not lab) machines have the data of each database.
 
 A machine that is deleted from the topology is no longer contacted, so only this record shows that it has data.
 """
@@ -58,7 +58,10 @@ def remember(workspace: Workspace, nodes: Collection[str]) -> None:
 
 
 def forget(workspace: Workspace, databases: Collection[str]) -> None:
-    """Let these databases start empty. Raises ClusterError (exit 2) if the topology does not have one of them."""
+    """Forget where the data of these databases is, so that they are allowed to start empty.
+
+    Raises ClusterError (exit 2) if one of them is not in the topology.
+    """
     known = workspace.topology.databases
     for name in databases:
         if name not in known:

@@ -110,7 +110,7 @@ def stopped_servers(topology: Topology) -> Iterator[tuple[str, str]]:
 
 
 def begin(name: str, database: Database, data: Mapping[str, Data]) -> Begin | None:
-    """Return how a database starts with existing data; None if there is none."""
+    """Return how a database starts with existing data, or None if its nodes have no such data."""
     where = f"databases.{name} in the topology"
     members = {node: data[node] for node in database.nodes if node in data}
     for node, content in members.items():
@@ -220,7 +220,7 @@ def refuse_not_copied(where: str, source: str, data: Data) -> None:
 
 
 def refuse_full(where: str, members: Mapping[str, Data]) -> None:
-    """Raise ClusterError if a node without data has no space for a copy."""
+    """Raise ClusterError if an empty node has too little disk space for a copy of the data."""
     with_data = [node for node, content in members.items() if content.joined or content.foreign]
     if not with_data:
         return

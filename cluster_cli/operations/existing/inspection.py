@@ -86,7 +86,7 @@ def inspect(run: Run, nodes: Sequence[str], stages: Collection[str]) -> Inspecti
 
 
 def check_databases(workspace: Workspace, answers: Mapping[str, Any]) -> tuple[databases.Begin, ...]:
-    """Return the databases that start with existing data. Also consider nodes that are not in the topology."""
+    """Return the databases that start with existing data. Also check nodes removed from the topology."""
     removed = ask_removed(workspace, source("databases"))
     found = {node: json.loads(text) for node, text in removed.items() if text}
     unread = [node for node, text in removed.items() if not text]

@@ -68,7 +68,7 @@ def numbers(version: str) -> tuple[int, ...]:
 
 
 def refuse_others(systems: Mapping[str, Mapping[str, str]]) -> None:
-    """Raise ClusterError for systems without Debian packages."""
+    """Raise ClusterError for systems that are not based on Debian."""
     for node, system in systems.items():
         if "debian" not in (system.get("ID", ""), *system.get("ID_LIKE", "").split()):
             raise ClusterError(
@@ -92,7 +92,7 @@ def refuse_old(nodes: Sequence[str]) -> None:
 
 
 def refuse_separate_galera(nodes: Sequence[str]) -> None:
-    """Raise ClusterError for MariaDB without Galera, unless the topology names the package with it."""
+    """Raise ClusterError if `nodes` is not empty. Their MariaDB version needs a separate package for Galera."""
     if nodes:
         raise ClusterError(
             "the MariaDB package does not contain Galera",

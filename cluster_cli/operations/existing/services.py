@@ -31,8 +31,8 @@ class Replaced:
         ports: The affected ports.
         files: The configuration files that would no longer be used.
         asks: Whether the user's consent is needed.
-        stop_for_port: Only if another service needs the port. The systemd unit to stop, and the configuration file
-            of the service that needs the port.
+        stop_for_port: The systemd unit to stop, and the configuration file of the service that needs its port.
+            None if no other service needs the port.
         protocol: The protocol of `ports`: "tcp" or "udp".
     """
 
@@ -101,7 +101,7 @@ def replaced_on_node(topology: Topology, host: Host, answer: Mapping[str, Any]) 
 
 
 def software_of(topology: Topology, node: str) -> dict[str, str]:
-    """Return the units that the cluster configures on a node, with their stages. Time services are separate."""
+    """Return the units that the cluster configures on a node, with their stages. Time services are left out."""
     cluster = cluster_of(topology)
     return {
         unit: service.name
@@ -222,7 +222,7 @@ def name_of(socket: Mapping[str, Any]) -> str:
 
 
 def other_firewalls(node: str, tables: Collection[str]) -> Iterator[Replaced]:
-    """Yield a notice for each nftables table of another firewall, which stays active."""
+    """Yield a notice for each nftables table of another firewall. Such a table stays active."""
     for table in tables:
         yield Replaced(
             node,

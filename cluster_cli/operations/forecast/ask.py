@@ -25,9 +25,9 @@ def forecast_document(
 ) -> dict[str, Any]:
     """Return the document of `cluster forecast` (docs/reference/forecast.md).
 
-    `nodes` selects the nodes; if it is empty, all are included. Raises ClusterError if the statistics library is
-    not installed, if monitoring is not configured or a node does not exist (exit 2), or if no monitoring node
-    answers (exit 4).
+    `nodes` selects the nodes; if it is empty, all are included. Raises ClusterError: exit 1 if the statistics
+    library is not installed, 2 if monitoring is not configured or a node does not exist, 4 if no monitoring node
+    answers.
     """
     library()
     for name in nodes:

@@ -1,4 +1,4 @@
-"""Compute from metrics which resource runs out when, and what to change.
+"""Compute from metrics when each resource will run out, and what to change.
 
 Time is divided into "blocks" of equal length, and a series has one value for each block (see history.py).
 """

@@ -98,7 +98,7 @@ RESOURCES = (
 def paths(now: int) -> list[str]:
     """Return the paths of the queries in Prometheus' HTTP API: the usage and the limit of each resource.
 
-    `now` is a Unix time. A limit is its last value within the past day, because a node may be down now.
+    `now` is a Unix time. For a limit, the last value of the past day is used, because a node might be down now.
     """
     period = {"start": now - (LOOK_BACK - 1) * BLOCK, "end": now, "step": BLOCK}
     queries = []
@@ -122,7 +122,7 @@ def read(answer: str, now: int) -> list[Series]:
 
 
 def of_resource(resource: Resource, used: list[Row], limits: list[Row], now: int) -> Iterator[Series]:
-    """Yield the series of a resource, without those that have no limit."""
+    """Yield the series of a resource. Skip those that have no limit."""
     limit_by_key = {key(resource, row): float(row["value"][1]) for row in limits}
     for row in used:
         node, what = key(resource, row)

@@ -1,4 +1,4 @@
-"""The trend in a series, and when it meets a limit: a structural time series model, fitted by statsmodels.
+"""The trend in a series, and when it reaches a limit: a structural time series model, fitted by statsmodels.
 
 The model has a level with constant drift and random changes, a fixed daily and weekly cycle, and noise (Harvey,
 Forecasting, Structural Time Series Models and the Kalman Filter, 1989, chapters 2 and 4; statsmodels'
@@ -23,6 +23,7 @@ HARMONICS = 6
 PATHS, SEED = 400, 1  # simulated futures, with a fixed seed so that results are repeatable
 # The quantiles of the time at which the limit is reached. The interval should contain 90 % of the outcomes. The
 # model treats its estimated variances as exact, so its 5 % and 95 % quantiles would be too close together.
+# Therefore, 2.5 % and 97.5 % are used.
 EARLY, MIDDLE, LATE = 0.025, 0.5, 0.975
 SURE = 2.326  # standard deviations; the 99th percentile of a normal distribution
 ROUNDS = 50  # the maximum number of iterations of the optimiser; it needs about twenty

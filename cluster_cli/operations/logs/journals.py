@@ -15,7 +15,7 @@ Tell = Callable[[str], None]
 
 
 def read(hosts: Sequence[Host], query: Query, tell: Tell) -> list[Record]:
-    """Return all records, oldest first. Report nodes that do not answer. Raises ClusterError if none does."""
+    """Return all records, oldest first. Report nodes that do not answer. Raises ClusterError if all fail."""
     answers = ssh.on_all(hosts, lambda host: ssh.run(host, query.of_journal(), timeout=SECONDS))
     failed = {name: answer for name, answer in answers.items() if answer.rc != 0}
     if len(failed) == len(answers):

@@ -47,7 +47,7 @@ def without_repeats(records: Iterable[Record]) -> Iterator[Record]:
 
 
 def follow(hosts: Sequence[Host], query: Query, tell: Tell) -> Iterator[Record]:
-    """Yield new records. If a receiver fails, continue with the next one. End if there is none."""
+    """Yield new records. If a receiver fails, continue with the next one. Stop when no receiver is left."""
     last = ""
     for host in hosts:
         query_of_host = replace(query, since=last.replace("T", " ").replace("+00:00", " UTC")) if last else query

@@ -10,7 +10,7 @@ from cluster_cli.nodes import ssh
 
 
 def lines(hosts: Sequence[Host], command: str) -> Iterator[tuple[str, str]]:
-    """Yield (node, line) of a command on all hosts, until all have ended or the caller stops."""
+    """Run a command on all hosts, and yield its output as (node, line) until all end or the caller stops."""
     queue: Queue[tuple[str, str] | None] = Queue()
     commands = [[*ssh.argv(host), ssh.as_root(host, command)] for host in hosts]
     processes = [

@@ -20,7 +20,7 @@ class AtSite:
     site: str
 
     def nodes(self, live: LiveCache, state: Mapping[str, Any]) -> dict[str, Mapping[str, Any]]:
-        """Return the state of each server at the site that answers."""
+        """Return the state of each server at the site. Servers that do not answer are left out."""
         places = live.workspace.topology.nodes
         return {
             node: row for node, row in state["nodes"].items() if row["state"] and places[node].site == self.site
@@ -32,7 +32,7 @@ class AtSite:
 
 
 class Switch(AtSite):
-    """The move without a loss. It is a switchover to a replica at the site."""
+    """Moves the writes without losing data, by a switchover to a replica at the site."""
 
     def make_plan(self, live: LiveCache) -> Plan:
         """Return the plan. Raises ClusterError unless a replica at the site follows the primary."""
@@ -52,10 +52,10 @@ class Switch(AtSite):
 
 
 class Promotion(AtSite):
-    """The move after the other site was lost."""
+    """Moves the writes after the other site was lost."""
 
     def make_plan(self, live: LiveCache) -> Plan:
-        """Return the plan with the replica that has received the most. Raises ClusterError."""
+        """Return the plan to promote the most up-to-date replica. Raises ClusterError if promotion is refused."""
         own = self.nodes(live, state := live.state())
         lines = switchover.evidence(state)
         if state["primary"] in own:

@@ -1,7 +1,7 @@
 """Replace the data of a site with a copy from the active site.
 
-One node, the "seed", receives the copy while its server keeps running. Only then are the servers stopped, and
-their data is moved aside. The other nodes get the data from the seed.
+One node, the "seed", receives the copy while its server keeps running. After that, the site's servers are stopped,
+and their data is moved aside. The other nodes get the data from the seed.
 """
 
 import time
@@ -22,7 +22,7 @@ FOLLOW_SECONDS = 60.0
 
 
 def copy_site(live: Live, reports: Reports, *, afresh: bool = False) -> None:
-    """Copy the data of the active site to all nodes of this one, or finish an interrupted copy."""
+    """Copy the data of the active site to all nodes of the site `live`, or finish an interrupted copy."""
     seed = replace_data(live, reports, afresh=afresh)
     live.tell(seed, "sends the data to the other nodes")
     live.apply(live.database.voters, {})
@@ -35,8 +35,8 @@ def copy_site(live: Live, reports: Reports, *, afresh: bool = False) -> None:
 def replace_data(live: Live, reports: Reports, *, afresh: bool = False) -> str:
     """Start one node with the data of the active site, and return that node.
 
-    An interrupted copy is continued, unless `afresh` is set or its seed has been replaced. Nodes without the
-    service are left out: they are new, and have no data.
+    An interrupted copy is continued, unless `afresh` is set or its seed has been replaced. Nodes that do not run
+    cluster-sites.service are left out: they are new, and have no data.
     """
     nodes, notes = [node for node in live.nodes if node in reports.states], reports.notes_at(live.nodes)
     seed = next((node for node, note in notes.items() if note["seed"] == node and not afresh), None)
@@ -50,7 +50,7 @@ def replace_data(live: Live, reports: Reports, *, afresh: bool = False) -> str:
 
 
 def fetch(live: Live, reports: Reports, seed: str) -> None:
-    """Let the seed receive a copy. It comes from the last member, which is the least likely to take the writes."""
+    """Send the seed a copy from the active site's last member, which is the least likely to take the writes."""
     active = reports.record.active
     members = preferred([state for state in reports.at(active) if state.member and state.owns_history])
     if not members:
@@ -72,7 +72,7 @@ def start_seed(live: Live, nodes: Sequence[str], seed: str, began: str) -> None:
     """Stop all servers, move their data aside, and start the seed on the copy. Every step can be repeated."""
     name = pair(live).first
     if arbiter := live.database.arbiter:
-        live.run(arbiter, "systemctl stop garb", seconds=60)  # it would keep the old group alive
+        live.run(arbiter, "systemctl stop garb", seconds=60)  # the arbiter would keep the old group alive
     live.tell(seed, "stopping the servers")
     live.on_all(nodes, lambda node: step(live, node, "stop", name, seed, began))
     if live.name in backed_up(live.workspace.topology):
@@ -82,7 +82,7 @@ def start_seed(live: Live, nodes: Sequence[str], seed: str, began: str) -> None:
     live.tell(seed, "starts with the copy")
     step(live, seed, "begin", name)
     live.on_all([node for node in nodes if node != seed], lambda node: step(live, node, "release", name))
-    step(live, seed, "release", name)  # last, because its note says that the copy can be continued
+    step(live, seed, "release", name)  # last, because the seed's note is needed to continue an interrupted copy
 
 
 def wait_until_following(live: Live, reports: Reports) -> None:

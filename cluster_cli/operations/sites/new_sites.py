@@ -1,4 +1,4 @@
-"""What `cluster up` does for databases with two sites, besides the roles: it gives an empty site the data."""
+"""The extra step of `cluster up` for databases with two sites: copy the data to a site that is still empty."""
 
 from collections.abc import Collection, Iterator
 from dataclasses import replace
@@ -20,7 +20,7 @@ TABLES = """SELECT COUNT(*) FROM information_schema.tables
 
 
 def finish_copies(run: Run, reachable: Collection[str]) -> None:
-    """Finish interrupted copies. Until then, the servers of such a site cannot be started."""
+    """Finish interrupted copies. The servers of a site cannot start while its copy is unfinished."""
     for live, reports in passive_sites(run, reachable):
         if reports.notes_at(live.nodes) and reports.at(live.name):
             with run.stage(STAGE, f"Finish the copy of the data to {live.name}"):
@@ -28,7 +28,7 @@ def finish_copies(run: Run, reachable: Collection[str]) -> None:
 
 
 def fill_empty_sites(run: Run, reachable: Collection[str]) -> None:
-    """Copy the data to each passive site that has no tables. Wait briefly until the others follow."""
+    """Copy the data to each passive site that has no tables. Wait briefly for sites that have data to follow."""
     for live, first in passive_sites(run, reachable):
         reports = wait_until(live, first, is_settled, SETTLE_SECONDS, lambda _: "")
         own, source = reports.latest(live.name), reports.latest(reports.record.active)
@@ -44,7 +44,7 @@ def is_empty(live: Live, own: NodeState) -> bool:
 
 
 def activate_for_restore(workspace: Workspace, restorable: Collection[str]) -> None:
-    """In a rebuilt cluster, make a site the active one if only its backups are available."""
+    """In a rebuilt cluster, make the second site active if it is `restorable` and the first site is not."""
     for pair in pairs(workspace.topology).values():
         if pair.second in restorable and pair.first not in restorable:
             live = Live(pair.second, workspace.topology.databases[pair.second], workspace)
@@ -54,7 +54,7 @@ def activate_for_restore(workspace: Workspace, restorable: Collection[str]) -> N
 
 
 def is_settled(reports: Reports) -> bool:
-    """Return whether the nodes have done what they can do by themselves after their start."""
+    """Return whether the nodes have finished the steps that they take by themselves after starting."""
     active = reports.record.active
     passive, source = reports.pair.other(active), reports.latest(active)
     if not is_open(reports, active):
@@ -75,5 +75,5 @@ def passive_sites(run: Run, reachable: Collection[str]) -> Iterator[tuple[Live, 
 
 
 def with_progress(run: Run, live: Live) -> Live:
-    """Return the access to a site that reports progress and applies roles as part of a run."""
+    """Return a copy of `live` that reports progress and applies roles as part of this run."""
     return replace(live, tell=progress_reporter(run, STAGE), apply=role_applier(run))

@@ -65,7 +65,10 @@ def step(live: Live, node: str, *words: str, stdin: str = "", seconds: float = 9
 
 
 def send_record(live: Live, record: Record, nodes: Collection[str]) -> set[str]:
-    """Store a record on these nodes, and return those that now have its term. They pass it on to the others."""
+    """Store a record on these nodes, and return the nodes that now have the record's term.
+
+    The nodes forward the record to the other nodes by themselves.
+    """
 
     def send(node: str) -> bool:
         try:
@@ -92,13 +95,16 @@ def is_open(reports: Reports, site: str) -> bool:
 
 
 def recovery(live: Live, reports: Reports) -> str:
-    """Return how to start a site without working members."""
+    """Return advice on how to start a site that has no working members."""
     command = f"{mode_of(live).after_outage} {live.name}"
     return command if reports.at(live.name) else f"start its nodes (in a lab: cluster up), then: {command}"
 
 
 def refuse_silent_members(reports: Reports, nodes: Collection[str]) -> None:
-    """Raise ClusterError if the service does not report on one of these nodes. A site would wait for it."""
+    """Raise ClusterError if one of these nodes runs a database server, but cluster-sites.service does not answer.
+
+    A site would wait for such a node before it takes writes.
+    """
     if silent := [node for node in reports.silent_members() if node in nodes]:
         what = f"the server of {silent[0]} runs, but cluster-sites.service there does not answer"
         hint = f"start the service with `cluster up --only sites`, or stop the server of {silent[0]}"

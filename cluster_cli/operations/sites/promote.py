@@ -1,4 +1,4 @@
-"""Let a site take the writes without the help of the other one, which may be lost."""
+"""Make a site take the writes even if the other site is lost and cannot hand them over."""
 
 from dataclasses import replace
 from enum import Enum
@@ -43,7 +43,10 @@ class Protection(Enum):
 
 
 def make_plan(live: Live) -> Plan:
-    """Return the plan. Raises ClusterError if this site has no usable data, or if a switch would lose nothing."""
+    """Return the plan.
+
+    Raises ClusterError if this site has no usable data, or if `cluster site switch` can move the writes instead.
+    """
     reports = read_reports(live)
     lines, old, own = evidence(reports), reports.pair.other(live.name), reports.latest(live.name)
     if is_open(reports, live.name) and not reports.takes_writes(old):
@@ -151,7 +154,7 @@ def wait_for_other_site(
 
 
 def take_over(live: Live, reports: Reports, record: Record) -> None:
-    """Tell the nodes of this site to take writes without the last ones of the other site."""
+    """Tell the nodes of this site to take writes without waiting for the other site's last transactions."""
     own = [node for node in live.nodes if node in reports.records]
     live.on_all(own, lambda node: step(live, node, "confirm", pair(live).first, str(record.term), seconds=15))
     send_record(live, record.next_step(alone=True), reports.records)

@@ -1,4 +1,4 @@
-"""Let a site follow the active one again. If it has writes that the active site lacks, save them first."""
+"""Make a site follow the active one again. If it has writes that the active site lacks, save them first."""
 
 from cluster_cli.base.counts import count
 from cluster_cli.base.errors import ClusterError
@@ -15,7 +15,7 @@ START_SECONDS = 15.0
 
 
 def make_plan(live: Live, clone: bool) -> Plan:
-    """Return the plan. Raises ClusterError unless the other site is active, and all nodes of this one answer."""
+    """Return the plan. Raises ClusterError if the other site is not active, or if a node here does not answer."""
     reports = read_reports(live)
     lines, active = evidence(reports), reports.pair.other(live.name)
     source, own = reports.latest(active), reports.latest(live.name)

@@ -8,12 +8,12 @@ from cluster_cli.topology.site_pairs import pairs
 
 
 def caches_at(topology: Topology, site: str) -> list[str]:
-    """Return the caches with two sites that have nodes with this `site`."""
+    """Return the two-site caches that have nodes at this site."""
     return [name for name, cache in topology.caches.items() if site in nodes_by_site(topology, cache)]
 
 
 def named_sites(topology: Topology, name: str, *, or_caches: bool = False) -> list[str]:
-    """Return the database with this name, or all databases with two sites whose nodes have it as their `site`.
+    """Return the database with this name, or else all two-site databases whose nodes have `site: NAME`.
 
     Raises ClusterError (exit 2) if there is none, unless `or_caches` is set and a cache has that site.
     """

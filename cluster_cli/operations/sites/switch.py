@@ -18,14 +18,14 @@ from cluster_cli.operations.sites.nodes import (
     wait_until,
 )
 
-NEAR_SECONDS = 2.5  # a site counts as caught up if it has applied a report of the other one that is not older
+NEAR_SECONDS = 2.5  # a site counts as caught up if it has no backlog and lags by at most this many seconds
 CATCH_UP_SECONDS = 30.0
 MOVE_SECONDS = 20.0  # clients wait for at most this long before the writes return to the previous site
 OPEN_SECONDS = 60.0
 
 
 def make_plan(live: Live) -> Plan:
-    """Return the plan. Raises ClusterError unless both sites work, and this one follows the other."""
+    """Return the plan. Raises ClusterError if a site is down, or if this site does not follow the other."""
     reports = read_reports(live)
     lines, record, old = evidence(reports), reports.record, reports.pair.other(live.name)
     if is_open(reports, live.name):
@@ -51,7 +51,7 @@ def make_plan(live: Live) -> Plan:
 
 
 def carry_out(live: Live, plan: Plan) -> None:
-    """Stop the writes, and wait until this site has taken over. If it cannot, return them to the other site."""
+    """Stop the writes, and wait until this site has taken over. If it cannot, reopen the other site for writes."""
     reports: Reports = plan.details["reports"]
     if reports.record.active != live.name:
         if not reports.record.moving:
@@ -77,7 +77,7 @@ def missing(reports: Reports, site: str) -> str:
 
 
 def caught_up(live: Live, reports: Reports) -> Reports:
-    """Wait while the other site still takes writes, so that clients do not have to wait for this one."""
+    """Wait until this site has caught up. The other site still takes writes meanwhile, so clients do not wait."""
 
     def is_near(now: Reports) -> bool:
         delays = (state.delay for state in now.at(live.name) if state.backlog == 0)

@@ -27,7 +27,7 @@ def problem_changes(before: Document, after: Document) -> Iterator[Change]:
 
 
 def problems_by_text(document: Document) -> dict[str, str]:
-    """Return every problem and warning by its text without numbers."""
+    """Return every problem and warning. The key is its text with all numbers masked."""
     warnings = (
         f"alert {row['name']}: {row['summary']}"
         for row in document["alerts"]

@@ -19,7 +19,7 @@ from cluster_cli.topology.model import Topology
 
 SCHEMA_VERSION = 1
 ORDER = (
-    "cut_sites",  # a cut is the cause of other problems
+    "cut_sites",  # first, because a network cut between sites causes other problems
     *("virtual_ips", "load_balancers", "databases", "backups", "logs", "time", "alerts", "runs", "certificates"),
 )
 PARTS = sorted(

@@ -56,8 +56,8 @@ def sites(
 def forgotten(main: Sequence[Directive], settings: Mapping[str, Any], left: Sequence[Left]) -> list[Left]:
     """Return the directives that would be lost unnoticed.
 
-    These directives are not in the topology, do not match a setting that the cluster makes anyway, and are not in
-    `left`, either by themselves or as part of a `server` block.
+    These directives are not in the topology, and the cluster does not make the same setting anyway. `left` reports
+    neither them nor their `server` block.
     """
     listed = {row.source for row in left}
     whole = [each for each in everything(main) if each.name == "server" and each.source in listed]

@@ -35,7 +35,7 @@ SAME = frozenset(
 )
 FOR_FILES = ("root", "index", "default_type", "autoindex", "try_files")  # no effect if requests are forwarded
 MODULES = "/etc/nginx/modules-enabled/"
-# `max_connections` is 4000 by default, and nginx counts each twice: the client side and the upstream side.
+# `max_connections` is 4000 by default. nginx counts each connection twice: on the client and the upstream side.
 MOST_CONNECTIONS = 8000
 LOGS = {"access_log": "/var/log/nginx/access.log", "error_log": "/var/log/nginx/error.log"}
 ONLY_ERRORS = "the cluster logs errors to /var/log/nginx; for more, add the line to `config` of the frontends"
@@ -66,7 +66,7 @@ def leaves(lines: Iterable[Directive]) -> Iterator[Directive]:
 
 
 def possible_secrets(lines: Iterable[Directive]) -> list[Left]:
-    """Return a warning for each copied directive that may contain a secret. It does not quote the value."""
+    """Return a warning for each copied directive that may contain a secret. Warnings do not show the value."""
     return [Left(line.source, line.name, MAY_HAVE_SECRET) for line in leaves(lines) if may_have_secret(line)]
 
 
@@ -77,5 +77,5 @@ def may_have_secret(line: Directive) -> bool:
 
 
 def shown(line: Directive) -> str:
-    """Return a directive for the user; only its name if it may have a secret."""
+    """Return a directive as text for the user, or only its name if it might contain a secret."""
     return line.name if may_have_secret(line) else line.words

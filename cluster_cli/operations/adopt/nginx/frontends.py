@@ -108,7 +108,7 @@ def must_be_copied(line: Directive) -> bool:
 
 
 def locations(server: Directive, backends: Backends) -> dict[str, From]:
-    """Return the backend of each path. Raises CopyError if a location does something else."""
+    """Return the backend of each path. Raises CopyError if a route cannot express one of the locations."""
     outer = [line for line in server.block or () if is_outer(line)]
     found = {}
     for each in server.all("location"):
@@ -128,8 +128,8 @@ def locations(server: Directive, backends: Backends) -> dict[str, From]:
 def is_rule(line: Directive) -> bool:
     """Return whether a directive can refuse or change requests.
 
-    A route matches fewer paths than a `location` without a trailing slash. The remaining paths would bypass such a
-    directive, so a `location` of that kind cannot become a route if it has one.
+    `location /app` also matches /app.php, but a route for /app does not. Requests for /app.php would bypass the
+    directive. So a `location` that has such a directive can become a route only if its path ends with a slash.
     """
     return not (line.name.startswith("proxy_") or line.name in ("add_header", *LOGS, *FOR_FILES))
 

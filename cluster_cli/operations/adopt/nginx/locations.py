@@ -25,8 +25,8 @@ SET = frozenset(  # the cluster sets them for each backend, and nginx accepts th
     ]
 )
 IN_FIELDS = "the cluster sets it; see `server_timeout` and `retries` of the backend"
-# nginx ignores these directives of a `server` block if a location has one of the same name, as the locations that
-# the cluster generates do. So they are moved to the backends.
+# nginx ignores these directives in a `server` block if a location has a directive of the same name. The locations
+# that the cluster generates have such directives, so the ones in the `server` block are moved to the backends.
 OUTER = ("add_header", "error_page")
 
 

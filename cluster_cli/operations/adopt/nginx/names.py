@@ -26,7 +26,7 @@ def host_names(site: Directive, default: Directive) -> list[str]:
 
 
 def tls(sites: Sequence[Directive], left: list[Left]) -> dict[str, Any]:
-    """Return the certificates of all sites. They must be copied to the control machine."""
+    """Return the TLS settings of all sites. The user must copy the certificates to the control machine."""
     same = [site for site in sites if certificate(site) == certificate(sites[0])]
     others = [{"names": host_names(site, sites[0]), **files([site], left)} for site in sites if site not in same]
     versions = [[line for line in site.all("ssl_protocols") if not is_covered(line)] for site in sites]
@@ -40,7 +40,7 @@ def tls(sites: Sequence[Directive], left: list[Left]) -> dict[str, Any]:
 def certificate(site: Directive) -> tuple[str, ...]:
     """Return the paths of a site's certificate and key.
 
-    Raises CopyError if it has several certificates, or none.
+    Raises CopyError if the site has several certificates, or none.
     """
     found = tuple(line.args[0] for name in CERTIFICATE for line in site.all(name))
     if len(found) != 2 or any("$" in path or ":" in path for path in found):
@@ -51,7 +51,7 @@ def certificate(site: Directive) -> tuple[str, ...]:
 def files(sites: Sequence[Directive], left: list[Left]) -> dict[str, From]:
     """Return the fields `certificate` and `key`, with the paths of the local copies.
 
-    The sites share these files.
+    All of `sites` must use the same certificate and key.
     """
     found = {}
     for field, name in {"certificate": "ssl_certificate", "key": "ssl_certificate_key"}.items():

@@ -41,7 +41,7 @@ def is_inherited(line: Directive) -> bool:
 
 
 def servers(http: Sequence[Directive], addresses: Addresses, left: list[Left]) -> Iterator[Directive]:
-    """Yield the `server` blocks with inherited directives, and without addresses that only one node has."""
+    """Yield the `server` blocks. Add inherited directives, and drop addresses that only one node has."""
     common = [line for line in http if is_inherited(line)]
     for server in (each for each in http if each.name == "server"):
         own = {line.name for line in server.block or ()}

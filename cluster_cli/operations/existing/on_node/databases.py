@@ -33,7 +33,7 @@ DEFAULT = "/var/lib/mysql"
 GALERA = Path("/etc/mysql/mariadb.conf.d/90-cluster.cnf")  # the configuration of role galera
 SERVERS = "mariadbd", "mysqld"
 SYSTEM = {"information_schema", "mysql", "performance_schema", "sys", "lost+found"}
-EXAMPLE = "test"  # a schema that installers create; it counts once it has tables
+EXAMPLE = "test"  # a schema that installers create; it is reported only if it has tables
 ASIDE = "cluster-aside", ".cluster-aside"
 NOT_SCHEMAS = re.compile(r"[#.]|cluster-aside$")
 # these database users exist in every database that `cluster` manages
@@ -52,7 +52,7 @@ CHUNK = 1 << 20
 
 
 def run(*words: str) -> "tuple[int, str, str]":
-    """Run a command. Return its exit code, output and errors; 127 if it does not exist or does not end in time."""
+    """Run a command. Return its exit code, stdout and stderr. The code is 127 if it is missing or times out."""
     try:
         done = subprocess.run(words, capture_output=True, text=True, errors="replace", timeout=20)
     except (FileNotFoundError, subprocess.TimeoutExpired) as error:
@@ -71,7 +71,7 @@ def data_directory() -> Path:
 
 
 def is_running() -> bool:
-    """Return whether the server of one of the distribution's units runs."""
+    """Return whether the distribution's systemd unit `mariadb` or `mysql` is active."""
     return any(run("systemctl", "is-active", unit)[1].strip() == "active" for unit in ("mariadb", "mysql"))
 
 
@@ -96,7 +96,7 @@ def galera_group(directory: Path) -> str:
 
 
 def size(directory: Path) -> int:
-    """Return the total size of the files in a directory, without data that was set aside."""
+    """Return the total size of the files in a directory, excluding data that was set aside."""
     total = 0
     for folder, folders, names in os.walk(directory):
         folders[:] = [name for name in folders if name not in ASIDE]
@@ -121,14 +121,14 @@ def content(directory: Path) -> "dict[str, object]":
         if folder.name in SYSTEM or NOT_SCHEMAS.match(folder.name) or not folder.is_dir():
             continue
         files = [path for path in folder.iterdir() if path.name != "db.opt"]
-        if files or folder.name != EXAMPLE:  # without tables, it may have procedures and events
+        if files or folder.name != EXAMPLE:  # a schema that has no tables can still have procedures and events
             schemas[schema_or_table(folder.name)] = size(folder)
             local += [f"{folder.name}.{path.stem}" for path in files if path.suffix in NOT_INNODB]
     return {"schemas": schemas, "local": sorted(map(schema_or_table, local))}
 
 
 def free(directory: Path) -> int:
-    """Return the free bytes in the file system of a directory, which may not exist."""
+    """Return the free bytes in the file system of a directory. The directory need not exist yet."""
     existing = next(each for each in (directory, *directory.parents) if each.is_dir())
     stats = os.statvfs(existing)
     return stats.f_bavail * stats.f_frsize

@@ -7,7 +7,7 @@ configs    The configuration files that a user wrote or changed, by service.
 sites      The enabled sites of web servers, by service.
 units      The known services that run or start at boot, each with whether it runs now.
 firewalls  The nftables tables that drop incoming connections.
-passwords  The users who can log in over SSH only with a password.
+passwords  The users who can log in over SSH with a password and have no key.
 filtered   Whether the cluster's firewall is active.
 accepted   The services that a user agreed to replace in an earlier run.
 """
