@@ -12,7 +12,7 @@ from cluster_cli.base.paths import shipped
 PACKAGE = "cluster_node"
 VALIDATE = "python3 -m py_compile %s"
 CALL = '\n\nif __name__ == "__main__":\n    raise SystemExit(main())\n'
-# The program writes no bytecode: `cluster up` would take the new files for manual changes, and apply all roles.
+# The program writes no bytecode: `cluster up` would mistake the new files for manual changes and apply all roles.
 START = '''"""Start the program."""
 
 import sys
@@ -22,7 +22,7 @@ from {module} import main
 
 raise SystemExit(main())
 '''
-# Part of a program that a node gets over SSH: it stores the result of `files_of` in a directory.
+# Code for scripts that are sent to a node over SSH. It writes the result of `files_of` to a directory.
 UNPACK = """
 import os
 def unpack(files, folder):

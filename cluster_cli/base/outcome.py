@@ -16,7 +16,7 @@ class Outcome:
     stderr: str
 
     def json(self, otherwise: T) -> T:
-        """Return the JSON that the command printed; `otherwise` if it failed, or printed another type."""
+        """Return the printed JSON; `otherwise` if the command failed or printed no JSON of `otherwise`'s type."""
         try:
             found = json.loads(self.stdout) if self.rc == 0 else otherwise
         except ValueError:

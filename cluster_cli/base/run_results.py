@@ -22,5 +22,5 @@ def result(code: int | None) -> str:
 
 
 def tone(words: str) -> str:
-    """Return "ok", "warn" or "bad" for a result, which determines its colour."""
+    """Return the tone that selects the colour of a result: "ok", "warn" or "bad"."""
     return TONES.get(words, "bad")

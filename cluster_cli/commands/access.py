@@ -27,8 +27,8 @@ def command(context: click.Context, cluster: str | None, output: str) -> None:
     `admin` can become root with sudo; `operator` can view the state, and restart, reload or
     drain services; `read-only` can only view the state. An operator logs in either with a
     public key that is listed in the topology, or with a short-lived SSH certificate from
-    `cluster access grant`. Granting a certificate changes nothing on the nodes, and it expires
-    by itself.
+    `cluster access grant`. Granting a certificate changes nothing on the nodes. The certificate
+    expires by itself.
 
     \b
     cluster access -C shop                                    list who may log in
@@ -78,8 +78,8 @@ def grant(cluster: Path, name: str, key: Path, life: str | None) -> None:
     """Sign the public key of NAME, an operator in the topology, with the cluster's SSH certificate authority (CA).
 
     The certificate is written to the directory of the public key: for example, the
-    certificate for id_ed25519.pub is id_ed25519-cert.pub. Send it to the operator, who
-    puts it next to the private key, where ssh finds it. The certificate is not secret:
+    certificate for id_ed25519.pub is id_ed25519-cert.pub. Send it to the operator. ssh
+    finds the certificate if it is next to the private key. The certificate is not secret:
     it is useless without the private key. Every certificate is recorded in access.jsonl,
     in the directory of the topology.
     """

@@ -23,7 +23,7 @@ class Request:
         only: The stages to run; empty for all.
         to_remove: The lab nodes whose containers are deleted.
         removed: The nodes that the command removed from the topology. They are recorded in the history.
-        may_delete: Whether a stopped lab node that cannot be started again may be re-created, losing its data.
+        may_delete: Whether to re-create a stopped lab node if it cannot be started again. Its data is then lost.
         may_ask: Whether the user may be asked questions.
     """
 

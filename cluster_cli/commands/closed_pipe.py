@@ -23,7 +23,7 @@ def reader_may_end() -> Iterator[None]:
 def reader_ended() -> bool:
     """Return whether the reader of standard output has ended. If so, further output is discarded."""
     output = select.poll()
-    output.register(sys.stdout.fileno(), 0)  # errors are reported in any case, poll(2)
+    output.register(sys.stdout.fileno(), 0)  # poll(2) reports errors even with an empty event mask
     if not any(events & (select.POLLERR | select.POLLHUP) for _, events in output.poll(0)):
         return False
     os.dup2(os.open(os.devnull, os.O_WRONLY), sys.stdout.fileno())

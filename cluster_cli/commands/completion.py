@@ -29,7 +29,7 @@ def names(section: str, context: click.Context, prefix: str) -> list[str]:
     try:
         section_names = read_expanded(find(cluster).read_text())[0].plain[section]
         return [name for name in section_names if name.startswith(prefix)]
-    except Exception:  # an error message would appear in the command line
+    except Exception:  # stay silent: an error message would appear in the line that the user is typing
         return []
 
 

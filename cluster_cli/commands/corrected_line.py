@@ -70,7 +70,7 @@ def option_too_early(root: click.Group, words: Words) -> Iterator[tuple[str, lis
 def cluster_as_other_argument(
     root: click.Group, words: Words, cluster: Callable[[str], bool]
 ) -> Iterator[tuple[str, list[str]]]:
-    """Yield the cluster that is in the place of another argument, and the words without it."""
+    """Yield each word that names a cluster where another argument is expected, with the remaining words."""
     command, end = find_command(root, words)
     before = words[: words.index("--")] if "--" in words else words
     if any(word.startswith((SHORT, LONG)) for word in before):

@@ -82,8 +82,8 @@ def replace(node: str, database: str | None, by: str | None, **rest: Any) -> Non
     Spare nodes are listed under `spares` of the database in the topology. The command swaps the
     names of NODE and the spare in that file, and shows the changed lines. It changes nothing
     else. `cluster up` then stops the server on NODE, copies the data to the spare and updates
-    the load balancers; `cluster plan` shows these changes in advance. To undo it, swap the
-    names again: NODE is now a spare.
+    the load balancers; `cluster plan` shows these changes in advance. NODE becomes a spare, so you
+    can undo the replacement by swapping the names again.
 
     The command refuses to replace a node that takes the writes (run `cluster failover`
     or `switchover` first). It also refuses if NODE is unreachable from this machine while

@@ -74,7 +74,7 @@ def command(
     could be carried out and measured.
 
     On existing machines, you must type the cluster's name to confirm. In the maintenance window
-    (`slo.drills` in the topology), only --force needs this confirmation.
+    (`slo.drills` in the topology), you must confirm only if you use --force.
     A lab never asks for confirmation.
 
     \b

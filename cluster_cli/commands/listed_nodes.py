@@ -1,4 +1,4 @@
-"""Add the machines of an Ansible inventory or a Terraform state file that the topology does not have yet."""
+"""Add machines from an Ansible inventory or a Terraform state file, unless the topology already has them."""
 
 from collections.abc import Mapping, Sequence
 from pathlib import Path

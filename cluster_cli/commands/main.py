@@ -131,7 +131,7 @@ def print_error(error: ClusterError, session: Session) -> Exit:
     """Print an error to stderr, and for scripts also as JSON to stdout. Return its exit code."""
     error.hint = with_cluster(error.hint, session.cluster)
     marked = paint("error: ", fg="red", bold=True) + error.what
-    click.echo(str(error).replace(error.what, marked, 1), err=True)  # topology problems come first
+    click.echo(str(error).replace(error.what, marked, 1), err=True)  # topology problems precede `what`
     if session.json:
         parts = {"what": error.what, "where": error.where, "why": error.why, "next": error.hint}
         click.echo(json.dumps({"schema_version": 1, "error": {**parts, "code": int(error.code)}}))

@@ -1,4 +1,4 @@
-"""Prepare the new machine of a node, while the old one may still serve clients."""
+"""Prepare the new machine of a node before the old machine is taken out of service."""
 
 from collections.abc import Mapping
 from dataclasses import replace
@@ -20,8 +20,8 @@ def prepare_machine(
 ) -> Mapping[str, str]:
     """Build the image of a new lab node, or accept the host key of a new machine, and test its login.
 
-    Return the node's new settings, including the host key if the topology sets one. If the new machine is not
-    the old one reinstalled, the old machine still serves clients meanwhile.
+    Return the node's new settings, including the host key if the topology sets one. The old machine keeps
+    serving clients during this step, unless it was reinstalled to become the new one.
     """
     if workspace.topology.is_lab:
         build_images(workspace, [node], changed.topology.nodes[node].release)

@@ -63,8 +63,8 @@ def drain(context: click.Context, /, nodes: tuple[str, ...], **options: Any) -> 
     """Stop sending new requests to NODE, for example to repair it. Its load balancing weight is kept.
 
     Requests that have begun are completed. Clients that have a sticky session on the node
-    continue to use it. A drained load balancer gives its virtual IPs to another one, after open
-    connections had two seconds to finish. New ones wait meanwhile.
+    continue to use it. A drained load balancer gives open connections two seconds to finish, and
+    then passes its virtual IPs to another load balancer. New connections wait meanwhile.
     The node stays drained until `cluster node undrain`.
 
     The command refuses to drain a node that takes the writes of a database or cache, or
@@ -164,8 +164,8 @@ def remove(context: click.Context, /, nodes: tuple[str, ...], **options: Any) ->
     Lab: the other nodes take over, then the node is removed with its data.
 
     Existing machine: its services stop when the other nodes have taken over. Then the
-    command uninstalls from it what `cluster down` would uninstall, and lists what it
-    keeps, such as databases. Services that ran on the machine before it joined the cluster
+    command uninstalls the cluster from the machine, as `cluster down` does, and lists what
+    remains, such as databases. Services that ran on the machine before it joined the cluster
     stay stopped, so that they do not claim the cluster's virtual IPs. A machine that does
     not answer is left as it is; the command names the services that remain on it.
 

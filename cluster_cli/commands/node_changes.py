@@ -63,7 +63,7 @@ class Result:
         difference: The changed lines of the topology file.
         up: The summary of the last run that applied the topology; None if nothing was applied.
         uninstalled: What was removed from each machine.
-        remaining: By node, the services that are left on machines that did not answer.
+        remaining: The services that are still installed on each machine that did not answer, by node.
     """
 
     verb: str
@@ -130,7 +130,7 @@ def add_nodes(nodes: Sequence[str], like: str | None, settings: Mapping[str, str
 
 
 def refuse_present(workspace: Workspace, nodes: Sequence[str], settings: Mapping[str, str]) -> None:
-    """Raise ClusterError if a name is already in use, unless the command repeats one that was interrupted."""
+    """Raise ClusterError if a name is already in use, unless the user is repeating an interrupted command."""
     known = workspace.topology.nodes
     present = [node for node in nodes if node in known]
     if present and (

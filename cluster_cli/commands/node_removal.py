@@ -118,7 +118,7 @@ def write(options: Options, nodes: Sequence[str]) -> None:
 def has_to_retire(topology: Topology, nodes: Sequence[str]) -> bool:
     """Return whether the nodes must hand over their services before they are removed from the topology.
 
-    Existing machines always must. A lab node must only if one of its services sets `leaves_first`.
+    Existing machines always must. A lab node must do so only if one of its services sets `leaves_first`.
     """
     members = cluster_of(topology).members()
     return not topology.is_lab or any(group.leaves_first and {*nodes} & {*group.nodes} for group in members)

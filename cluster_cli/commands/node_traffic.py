@@ -59,7 +59,7 @@ def drain(text: str, node: str) -> str:
 
 
 def give_addresses_away(workspace: Workspace, nodes: Sequence[str], options: Options) -> None:
-    """Drain those of the nodes that hold a virtual IP, so that their open requests are answered."""
+    """Drain each of these nodes that holds a virtual IP, so that its open requests finish before the IP moves."""
     if not {*nodes} & {host.name for host in workspace.inventory.group("keepalived")}:
         return
     addresses = gather(workspace.topology, workspace.inventory)["virtual_ips"].values()

@@ -89,7 +89,7 @@ def take_turn(turn: Turn, changed: str, options: Options, timeline: Timeline) ->
     except ClusterError:
         return_traffic(changed, options, timeline)
         raise
-    progress.begin(workspace, node)  # before the first load balancer changes, so that an interruption is noticed
+    progress.begin(workspace, node)  # before draining, so that the next command notices an interruption
     drained = open_drained(options, serving=(changed,))
     if is_drained(drained, workspace, node) and answers(document, node):
         direct_traffic(drained, options)
@@ -125,7 +125,7 @@ def change_and_check(
     """Change a drained node, wait until it works, and test it. Raises ClusterError if any of that fails."""
     timeline.tell(node, what)
     work(drained)
-    changed = open_drained(options)  # a new machine has another address
+    changed = open_drained(options)  # reopened, because a new machine can have another address
     with recorded(changed, "verify", [WAIT, VERIFY], arguments={"nodes": [node]}, detail="quiet") as run:
         check(run, node)
 
@@ -137,7 +137,7 @@ def after_failure(
     state = "could not be drained before, so clients can notice the failure"
     if drained.topology.nodes[turn.node].drained:
         state = "gets no new requests until its change is completed"
-    # A machine that does not answer may still be installing the new versions.
+    # Do not roll back an existing machine that does not answer: it might still be installing the new versions.
     if turn.put_back and (error.code != Exit.UNREACHABLE or drained.topology.is_lab):
         try:
             change_and_check(turn.node, "is put back", turn.put_back, drained, options, timeline)

@@ -23,7 +23,7 @@ FROM_OPTION, FROM_GROUP = f"{__name__}.option", f"{__name__}.noun"
 
 
 class LazyChoice(click.Choice[str]):
-    """A choice whose values are loaded on first use: `cluster --help` shows none of them."""
+    """A choice whose values are loaded on first use, so that `cluster --help` need not import them."""
 
     def __init__(self, load: Callable[[], Iterable[str]]) -> None:
         self.load, self.case_sensitive = load, True
@@ -113,7 +113,7 @@ def named_cluster(context: click.Context, parameter: click.Parameter, value: str
 
 
 def cluster_path(context: click.Context, parameter: click.Parameter, value: str | None) -> Path:
-    """Return the path of the named or default cluster. It is resolved late, so that --help works without one."""
+    """Return the path of the named or default cluster. This runs late, so that --help works without a cluster."""
     name = named_cluster(context, parameter, value)
     if name and (session := context.find_root().obj) and not same_cluster(name, os.environ.get(VARIABLE) or "."):
         session.cluster = name
@@ -226,7 +226,7 @@ yes_option = click.option("-y", "--yes", is_flag=True, help="Do not ask for conf
 
 
 def detail_option(function: Function) -> Function:
-    """Add the options -v and -q. If both are given, the last one wins. The function gets it as `detail`."""
+    """Add the options -v and -q. If both are given, the last one wins. The value is passed as `detail`."""
     verbose = click.option(
         "-v", "--verbose", "detail", flag_value="verbose", help="Also print every change and every check."
     )

@@ -39,9 +39,9 @@ class PackageUpgrade:
     reboots: list[str] = field(default_factory=list)
 
     def plan(self) -> UpgradePlan:
-        """Return the plan. Raises ClusterError for a package without updates, or if a given node does not answer.
+        """Return the plan. Raises ClusterError if a named package has no update, or a named node is unreachable.
 
-        If no nodes were named, those that do not answer are left out, so that the others still get updates.
+        If no nodes were named, unreachable nodes are left out, so that the others still get updates.
         """
         topology, document = self.workspace.topology, gather(self.workspace.topology, self.workspace.inventory)
         names = self.nodes or [node for node, row in document["nodes"].items() if row["reachable"]]

@@ -127,7 +127,7 @@ class ReleaseUpgrade:
         system_tables.adapt(workspace, node)
 
     def finish(self) -> None:
-        """After a whole lab was upgraded, replace the `release` of each node with `lab.release` in the file."""
+        """After a whole lab was upgraded, set `lab.release` in the file, and remove `release` from the nodes."""
         workspace = Workspace.open(self.options.cluster)
         topology = workspace.topology
         if not topology.is_lab or topology.lab.release == self.release or self.nodes:

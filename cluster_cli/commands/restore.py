@@ -115,7 +115,7 @@ def command(
 
     `--to cluster` restores in place: it replaces the data of the running database on all of
     its nodes. The database stays in use until the restored data is on the first node. Then
-    it is unavailable: briefly with Galera, otherwise until all nodes have copied the data.
+    the database is unavailable: briefly with Galera, otherwise until all nodes have copied the data.
     You must type the database's name to confirm. The nodes keep the previous data: --undo
     returns to it, and --delete-previous deletes it. If the command is interrupted, repeat
     it to continue.
@@ -200,7 +200,7 @@ def chosen_nodes(
 ) -> tuple[str | None, str | None]:
     """Return the database node to restore, and the backup node to restore from.
 
-    If --node names a node that does not belong to the database, it is taken as the backup node.
+    If --node names a node outside the database, that node is used as the backup node.
     """
     databases = workspace.topology.databases
     candidates = [databases[database]] if database in databases else list(databases.values())

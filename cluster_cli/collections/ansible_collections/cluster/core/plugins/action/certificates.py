@@ -47,7 +47,7 @@ class Change:
 
 
 class ActionModule(ActionBase):  # type: ignore[misc]
-    """See the documentation of the module. It calls the node once if nothing changes, otherwise three times."""
+    """See the module's documentation. The action calls the node once, or up to three times for a change."""
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         super().run(tmp, task_vars)

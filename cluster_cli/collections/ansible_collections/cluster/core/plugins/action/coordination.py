@@ -24,7 +24,7 @@ class StepFailedError(Exception):
 
 
 class ActionModule(ActionBase):  # type: ignore[misc]
-    """Every node reports its state. Then it starts a new cluster with all others, continues, or joins."""
+    """Every node reports its state. Then it forms a new cluster with the others, starts on its data, or joins."""
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         super().run(tmp, task_vars)

@@ -52,7 +52,7 @@ class ActionModule(ActionBase):  # type: ignore[misc]
         return result
 
     def _refuse_to_join(self, messages: NodeMessages, states: dict[str, NodeState], why: str) -> dict[str, Any]:
-        """Fail, because data that only this node has would be lost if it joined.
+        """Fail, because joining would destroy data that only this node has.
 
         If the data is from outside the cluster, Galera is also disabled on the node, so that it cannot join later.
         """
@@ -83,16 +83,17 @@ class ActionModule(ActionBase):  # type: ignore[misc]
         return self._follow_plan(messages, states, look)
 
     def _stop_server(self, state: NodeState) -> dict[str, Any]:
-        """Stop a server that runs without Galera.
+        """Stop the server of this node.
 
-        Kill a server that waits for its group: it accepts no commands.
+        A server that runs without Galera is shut down cleanly. A server that waits for its group accepts no
+        commands, so it is killed.
         """
         return self._call("stop" if state.alone else "kill")
 
     def _follow_plan(
         self, messages: NodeMessages, states: dict[str, NodeState], look: dict[str, Any]
     ) -> dict[str, Any]:
-        """Start the server of this node if the plan allows it and it does not run yet."""
+        """Start the server of this node, unless it is already running or the plan refuses the start."""
         decision, state = plan(states, self.members), states[messages.node]
         if decision.refused:
             if decision.unseen and not state.running and not self._task.check_mode:
@@ -174,7 +175,7 @@ class ActionModule(ActionBase):  # type: ignore[misc]
         return result
 
     def _join_unseen_group(self, node: str, decision: Plan, *, aside: bool) -> dict[str, Any]:
-        """Join a group that may run on nodes that did not answer. This start never creates a new group."""
+        """Try to join a group on the nodes that did not answer, in case one runs there. Never create a group."""
         result = self._call("join", timeout=REFORM_SECONDS, aside=aside)
         if result.get("failed") or not (result["joined"] or result["receiving"]):
             self._call("kill", back=result.get("aside", ""))

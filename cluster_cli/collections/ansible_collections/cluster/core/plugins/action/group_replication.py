@@ -62,7 +62,7 @@ class ActionModule(ActionBase):  # type: ignore[misc]
         return {name: NodeState(**row) for name, row in rows.items()}
 
     def _start(self, messages: NodeMessages, decision: Plan, states: dict[str, NodeState]) -> dict[str, Any]:
-        """Start the group, or join it when it runs. If the group has data, nodes without data clone it."""
+        """Start the group, or join it once it is running. If the group has data, nodes without data clone it."""
         first = decision.first == messages.node
         if decision.first and not first:
             messages.wait_for("succeeded", {decision.first}, self._timeout)

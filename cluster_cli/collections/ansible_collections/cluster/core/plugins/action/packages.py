@@ -45,7 +45,7 @@ class ActionModule(ActionBase):  # type: ignore[misc]
         result = self._apt(names, INDEX_SECONDS, task_vars)
         if result.get("failed"):  # an old index can list files that the mirror no longer has
             result = self._apt(names, 0, task_vars)
-        if result.get("failed"):  # without an update, which fails if one of the repositories does not answer
+        if result.get("failed"):  # skip the index update: it fails if any repository does not answer
             with_old_index = self._apt(names, None, task_vars)
             result = result if with_old_index.get("failed") else with_old_index
         return result

@@ -32,7 +32,7 @@ class StepFailedError(Exception):
     def certainly_failed(self) -> bool:
         """Return whether the step is known to have failed, because the program on the node gave a reason.
 
-        Without a reason, the step may have succeeded; for example, if the connection was lost before the answer.
+        If no reason was given, the step might have succeeded: perhaps the connection was lost before the answer.
         """
         return bool(self.args[0].get("refused"))
 
@@ -59,7 +59,7 @@ class ActionModule(ActionBase):  # type: ignore[misc]
             raise
 
     def _messages_for(self, what: str) -> NodeMessages:
-        """Return the messages for this task. The name is unique, because a play may apply the role twice."""
+        """Return the messages for this task. Their name includes the task ID: a play can apply the role twice."""
         return NodeMessages(f"{what}-{self._task.args['name']}-{self._task._uuid}", self.task_vars)
 
     def _set_up(self) -> dict[str, Any]:
@@ -157,7 +157,7 @@ class ActionModule(ActionBase):  # type: ignore[misc]
         self.messages.publish("takes-writes")
 
     def _end_failed_switchover(self, new: str) -> None:
-        """Let the old primary take writes again if the new one is known to take none. Raises StepFailedError."""
+        """Make the old primary writable again if the promotion certainly failed. Always raises StepFailedError."""
         old = self.messages.node
         if new in self.messages.senders("not-promoted"):
             self._step("open")
@@ -215,7 +215,7 @@ class ActionModule(ActionBase):  # type: ignore[misc]
             self._await_replica(decision)
 
     def _await_replica(self, decision: Plan) -> None:
-        """Accept writes when a replica can acknowledge them. Without a replica, each write would wait forever."""
+        """Accept writes once a replica can acknowledge them. Without a replica, each write would wait forever."""
         others = set(decision.parts)
         if not any(part.kind == STAY for part in decision.parts.values()):
             wait(
@@ -254,8 +254,8 @@ class ActionModule(ActionBase):  # type: ignore[misc]
         receivers = [
             name for name, part in decision.parts.items() if part.kind == COPY and part.node == self.messages.node
         ]
-        # Receivers ask for a copy only after "primary-ready", so the timeout ANSWER_SECONDS must not start
-        # earlier.
+        # Wait for "primary-ready" first. Receivers ask for a copy only after that message, so the timeout
+        # ANSWER_SECONDS below must not start earlier.
         if receivers:
             self._wait_for("primary-ready", decision.primary, self._timeout)
         for name in receivers:
@@ -300,7 +300,7 @@ class ActionModule(ActionBase):  # type: ignore[misc]
         return int(self._task.args.get("timeout", 86400))
 
     def _change(self, what: str, *step: str) -> None:
-        """Run a step that changes the node, and record for the result what it did."""
+        """Run a step that changes the node, and add its description to the task's result."""
         self._step(*step)
         self.done.append(what)
 

@@ -47,7 +47,7 @@ class ActionModule(ActionBase):  # type: ignore[misc]
         return result
 
     def _start(self, messages: NodeMessages, task_vars: dict[str, Any] | None) -> dict[str, Any]:
-        """Make a change that affects no clients. With `start_last`, all other changes must have succeeded."""
+        """Make a change that affects no clients. With `start_last`, first wait for the other nodes to succeed."""
         if self._task.args.get("start_last"):
             messages.wait_for_less_used_nodes(sys.maxsize)
             if failed := messages.senders("failed"):
@@ -84,7 +84,7 @@ def play_of(task_vars: dict[str, Any]) -> str:
     """Return the name of the play, in a form that can be part of a file name.
 
     Nodes take turns only within one play, because nodes of other plays run the same service for another purpose.
-    All tasks of a play use the same name, so a node that skips a second change of the service does not delay the
-    other nodes.
+    All tasks of a play share their messages. So if a play changes a service twice and a node skips the second
+    task, the other nodes do not wait for that node.
     """
     return re.sub(r"\W+", "-", str(task_vars.get("ansible_play_name", "")))

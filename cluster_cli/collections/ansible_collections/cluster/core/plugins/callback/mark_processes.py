@@ -1,4 +1,4 @@
-"""Mark all processes that a run starts on the nodes, so that the next run finds them if it was interrupted."""
+"""Mark all processes that a run starts on the nodes, so that the next run finds them after an interruption."""
 
 from __future__ import annotations
 
@@ -14,8 +14,8 @@ type: aggregate
 short_description: Set the name of the run in the environment of all processes on the nodes
 description:
   - A program that a module started, such as apt-get, continues when the connection to the node is lost.
-  - The next run finds it by the environment variable CLUSTER_RUN (cluster_cli/nodes/lock/program.py). Services
-    do not have this variable, because systemd starts them.
+  - The next run finds such a program by the environment variable CLUSTER_RUN (cluster_cli/nodes/lock/program.py).
+    Services do not have this variable, because systemd starts them.
 author: the cluster maintainers
 """
 

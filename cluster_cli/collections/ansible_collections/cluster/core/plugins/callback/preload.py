@@ -16,11 +16,11 @@ name: preload
 type: aggregate
 short_description: Load filters, tests and lookups before the first task, and use all processors
 description:
-  - Ansible forks a worker for each node and task. Plugins that are not loaded before are loaded by each worker.
+  - Ansible forks a worker for each node and task. Each worker must load all plugins that were not preloaded.
     For the lookups of this collection, that takes 0.2 seconds per worker.
   - Loaded objects are excluded from garbage collection, so that workers share their memory pages.
   - Mitogen binds its processes to processors. With two or three processors, it reserves one for its multiplexer
-    (FixedPolicy in its affinity.py). The scheduler of the kernel distributes them better.
+    (FixedPolicy in its affinity.py). The kernel's scheduler does better, so this plugin disables the binding.
 author: the cluster maintainers
 """
 

@@ -22,6 +22,6 @@ options:
       name: {description: Name of the account., type: str, required: true}
       secret: {description: Name of the secret with its password. Not used by the module., type: str}
       passwords: {description: 'Valid passwords, at most two.', type: list, elements: str, required: true}
-      schemas: {description: Schemas that it may use., type: list, elements: str, required: true}
+      schemas: {description: Schemas that the account may use., type: list, elements: str, required: true}
       rights: {description: Privileges in these schemas., type: str, choices: [read, write, owner], required: true}
 """

@@ -14,7 +14,7 @@ description:
 options:
   _input: {description: 'Address families that the unit can use, separated by spaces.', type: str, required: true}
   without: {description: 'Restrictions that the unit does not have.', type: list, elements: str, default: []}
-  calls: {description: 'System calls that it needs besides @system-service.', type: str, default: ''}
+  calls: {description: 'System calls that the unit needs besides @system-service.', type: str, default: ''}
   hide_processes:
     description: Whether to hide processes of other accounts, and all files in /proc that are not about processes,
       such as /proc/meminfo.

@@ -17,21 +17,21 @@ short_description: Return a program for nodes, with the modules that it imports
 description:
   - Returns the files of a program of the Python package C(cluster_node), for C(cluster.core.managed_files).
   - A program is a module with the function C(main), which may return an exit code.
-  - The files are the module and all modules of C(cluster_node) that it imports, even inside functions. They are
-    started by C(python3 -IB PATH).
+  - The files are the module and all modules of C(cluster_node) that it imports, even inside functions. Start
+    the program with C(python3 -IB PATH).
   - A program that imports no other module of C(cluster_node) is installed as one file, and any other program as a
     directory. If you add the first such import to a program, give the program a new path, because a directory
     cannot replace a file. Remove the old file with C(state=absent).
   - Files of earlier versions in the program's directory are removed.
 options:
   _terms:
-    description: The module without C(cluster_node), such as C(logs.receiver).
+    description: The name of the module without the prefix C(cluster_node), such as C(logs.receiver).
     required: true
   path:
     description:
       - Where the program is installed.
-      - Without this option, the lookup returns the text of a program that is one file, for the standard
-        input of Python.
+      - Without this option, the lookup returns the source of the program, to be piped into Python. The program
+        must then be a single file.
     type: str
 """
 

@@ -1,4 +1,4 @@
-"""Existing services that the user allowed to be replaced, and which of them were stopped."""
+"""Records of the node's earlier services: those that the user agreed to replace, and those already stopped."""
 
 import json
 import os
@@ -14,8 +14,8 @@ def read():
 
     Returns:
         "keys": The identifiers of the services.
-        STOP_FOR_PORT: The units to stop because the cluster needs their port, each with the configuration file
-            that needs the port.
+        STOP_FOR_PORT: The units to stop because the cluster needs their port. Each is paired with the
+            configuration file of the cluster's service that will use the port.
         "stopped": The units that were already stopped for this reason.
     """
     accepted = {"keys": [], STOP_FOR_PORT: [], "stopped": []}

@@ -21,7 +21,7 @@ ARGUMENTS = {
 
 
 def match_schema_case(server, params):
-    """Return schemas and accounts, with schema names in lower case if the server stores them so.
+    """Return schemas and accounts, with schema names in lower case if the server stores them that way.
 
     The server variable lower_case_table_names decides this.
     """

@@ -51,7 +51,7 @@ def normalized(listing):
 def start(module, seconds):
     """Save the loaded rules, and start the timer that restores them. Return its token.
 
-    If an earlier run left a timer, keep the rules that it saved, because the loaded ones were never confirmed.
+    If an earlier run left a timer, keep the rules saved by that run, because the loaded ones were never confirmed.
     """
     earlier = active_token()
     if not earlier:

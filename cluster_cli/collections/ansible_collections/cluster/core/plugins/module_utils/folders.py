@@ -22,7 +22,7 @@ def files_below(folder):
 
 
 def remove_empty(folder):
-    """Remove the directory and its subdirectories that contain no files, or only Python bytecode."""
+    """Remove each directory at or below `folder` that is empty or contains only Python bytecode."""
     for path, _, _ in os.walk(folder, topdown=False):
         if set(os.listdir(path)) <= {BYTECODE}:
             shutil.rmtree(path)

@@ -19,7 +19,7 @@ def schema_pattern(schema):
 
 
 def parse_grants(grants, all_privileges=(ALL,)):
-    """Return the privileges in the output of SHOW GRANTS by object. Return None if it has a role or a proxy.
+    """Parse the output of SHOW GRANTS into privileges by object; None if it grants a role or a proxy.
 
     `all_privileges` lists the privileges that the server abbreviates as ALL PRIVILEGES on a schema.
     """

@@ -12,7 +12,7 @@ STANZAS = ("iface", "mapping", "auto", "source", "source-directory", "rename", "
 
 
 def managers(names):
-    """Return the program that manages each interface, without interfaces of systemd-networkd."""
+    """Return the program that manages each interface. Omit interfaces that only systemd-networkd manages."""
     return {**by_netplan(names), **by_network_manager(names), **by_ifupdown(names)}
 
 

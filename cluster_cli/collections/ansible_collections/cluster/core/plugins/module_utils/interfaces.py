@@ -46,7 +46,7 @@ def addresses():
 
 
 def routes(name):
-    """Return the routes over an interface that the kernel did not create itself, as arguments for ip-route(8)."""
+    """Return an interface's routes, except those that the kernel created, as arguments for ip-route(8)."""
     arguments = []
     for row in json.loads(run("ip", "-json", "-4", "route", "show", "dev", name) or "[]"):
         if row.get("protocol") != "kernel":

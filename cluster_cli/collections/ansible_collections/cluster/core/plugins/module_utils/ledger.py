@@ -8,7 +8,7 @@
 - tables: loaded nftables tables
 - modes: previous owners and modes of files
 - removed: packages that were removed because of conflicts
-- taken_over: services that ran before the cluster, and that it has reloaded with its own configuration
+- taken_over: services that were already running, and were reloaded with the cluster's configuration
 
 Other files in the same directory:
 - files.json: the SHA-256 digest of each file that the cluster wrote

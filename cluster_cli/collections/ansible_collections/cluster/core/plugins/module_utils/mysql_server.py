@@ -28,7 +28,7 @@ class Server:
         return [line.split("\t") for line in out.splitlines()]
 
     def passwords(self, name):
-        """Return the current and the additional password hash of an account with host `%`; empty without one."""
+        """Return the current and the additional password hash of `name`@`%`; empty if there is no such account."""
         rows = self.query(
             "SELECT HEX(authentication_string), HEX(COALESCE(User_attributes->>'$.additional_password', '')) "
             f"FROM mysql.user WHERE user = {text(name)} AND host = '%' AND plugin = 'caching_sha2_password'"

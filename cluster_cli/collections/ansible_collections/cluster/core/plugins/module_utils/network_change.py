@@ -1,7 +1,7 @@
 """Change the network interfaces of a node with two scripts: one applies the change, one rolls it back.
 
-systemd runs both scripts, because the SSH connection of this module may break during the change. The rollback
-starts from a timer, and from a unit at the next boot in case the node loses power before the change is confirmed.
+systemd runs both scripts, because the SSH connection of this module may break during the change. A timer starts
+the rollback. If the node loses power before the change is confirmed, a unit starts the rollback at the next boot.
 Confirming the change removes its token; without the token, the rollback does nothing.
 """
 
@@ -72,7 +72,7 @@ class Change:
             yield from (f"networkctl reconfigure {name}" for name in missing)
 
     def rollback_commands(self):
-        """Yield the commands that restore the previous state of the interfaces, after the files were restored."""
+        """Yield the commands that restore the previous state of the interfaces. The files are restored first."""
         addresses = interfaces.addresses()
         yield from (f"ip link delete {name} || true" for name in self.devices())
         yield (

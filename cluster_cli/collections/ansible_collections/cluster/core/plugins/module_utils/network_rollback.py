@@ -81,7 +81,7 @@ def cancel(module):
 
 
 def finish_interrupted(module, seconds):
-    """Wait for the rollback of a change that an interrupted run left unconfirmed. Start it if time is up."""
+    """Wait for the rollback of a change that an interrupted run left unconfirmed. Force it after `seconds`."""
     deadline = time.monotonic() + seconds
     while active_token() and time.monotonic() < deadline:
         time.sleep(0.3)

@@ -1,8 +1,10 @@
-"""Register TCP connections with the kernel's connection tracking if they were opened before the firewall.
+"""Add the TCP connections that are older than the firewall to the kernel's connection tracking.
 
 Connection tracking starts with the first rules. If the next packet of an older connection comes from the server,
-it counts as a new connection to a closed port, and is dropped. A client that only listens, such as a database
-replica, would then hang until its timeout. The messages are those of linux/netfilter/nfnetlink_conntrack.h.
+it counts as a new connection to a closed port, and is dropped. A client that only receives, such as a database
+replica, would then hang until its timeout.
+
+The format of the netlink messages is defined in linux/netfilter/nfnetlink_conntrack.h.
 """
 
 import ipaddress
@@ -37,7 +39,7 @@ def track(module: AnsibleModule) -> None:
 
 
 def outgoing(listing: str) -> list[tuple[Endpoint, Endpoint]]:
-    """Return the local and remote endpoint of each connection in the output of `ss` that this machine opened."""
+    """Return the local and remote endpoint of each outgoing connection in the output of `ss`."""
     rows = [line.split() for line in listing.splitlines()]
     listening = {int(row[3].rpartition(":")[2]) for row in rows if row[0] == "LISTEN"}
     pairs = [(endpoint(row[3]), endpoint(row[4])) for row in rows if row[0] in ("ESTAB", "SYN-SENT")]

@@ -1,6 +1,7 @@
 """Previous versions of changed files, kept until the services that read them are healthy with the new ones.
 
-They are in /run, with their owners and modes: after a reboot, a service has read the new files anyway.
+The copies keep their owners and modes. They are stored in /run and vanish at a reboot, which is harmless: by then,
+the services have read the new files anyway.
 """
 
 import hashlib
@@ -39,7 +40,7 @@ def kept(paths):
     """Return which of these files, and of the files in these directories, have a previous version."""
     found = set()
     for kind in ("replaced", "created"):
-        start = len(place(kind, "")) - 1  # the path of a kept file continues with the original path
+        start = len(place(kind, "")) - 1  # the index at which the original path begins in the path of a copy
         names = (name for path in paths for name in files_below(place(kind, path)))
         found |= {name[start:] for name in names if os.path.isfile(name)}
     return sorted(found)
@@ -71,7 +72,7 @@ def read(path):
 
 
 def write(versions):
-    """Write files as returned by `read`, and delete those that did not exist."""
+    """Write file versions as returned by `read`. Delete a file whose version is None."""
     for path, version in versions.items():
         if version:
             replace(path, *version)

@@ -18,7 +18,7 @@ class RecoveryAccount:
         self.name, self.passwords = module.params["account"], module.params["passwords"]
 
     def ensure(self, is_member):
-        """Create the account and let this node use it. Return whether anything had to change.
+        """Create the account and configure this node to use it. Return whether anything had to change.
 
         `is_member` says whether the node is in the group.
         """
@@ -50,7 +50,7 @@ class RecoveryAccount:
             yield from (each.format(account) for each in GRANTS)
 
     def configure_recovery(self):
-        """Let this node use the account for recovery. Return whether that was necessary."""
+        """Configure this node to use the account for recovery. Return whether that was necessary."""
         password = self.passwords[0]
         current = self.server.query(
             f"SELECT User_name, HEX(User_password) FROM mysql.slave_master_info WHERE Channel_name = '{CHANNEL}'"

@@ -26,7 +26,7 @@ def new_token():
 def start(module, unit, seconds, script, *arguments):
     """Start a systemd timer that runs a script after a number of seconds, independently of this process.
 
-    The script is a file, because commands of several lines do not survive a daemon-reload.
+    `script` is the path of a file, because a multi-line command in the unit would not survive a daemon-reload.
     """
     call = ["systemd-run", "--quiet", "--collect", f"--unit={unit}", f"--on-active={seconds}"]
     rc, out, err = module.run_command([*call, "--timer-property=AccuracySec=100ms", "/bin/sh", script, *arguments])

@@ -55,8 +55,8 @@ class Health:
 def lost_group(working, states, expired):
     """Return what is wrong if no part of a group is up, although one of them worked before; otherwise "".
 
-    A group that has only new parts is ignored, because later stages may set them up. If the time to wait has
-    `expired`, parts that are still starting are accepted, because their first health check comes later.
+    A group that has only new parts is ignored, because later stages might still set them up. Once the wait has
+    `expired`, parts that are still starting count as up, because their first health check has not run yet.
     """
     groups = {}
     for part, state in states.items():

@@ -2,7 +2,7 @@
 
 import datetime
 
-# The systemd property for the beginning of a unit's last start, after which the service reads its configuration.
+# The systemd property that tells when a unit last began to start. The service reads its configuration after that.
 # ActiveEnterTimestamp is not used: it is the end of the start, which is minutes later if a database recovers.
 STARTED = "InactiveExitTimestamp"
 SHOW = ("systemctl", "show", "--timestamp=us+utc")

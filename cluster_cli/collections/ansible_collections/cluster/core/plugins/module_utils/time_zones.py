@@ -17,7 +17,7 @@ REPLICA_SECONDS = 10
 
 
 class TimeZones:
-    """The time zone tables of a running server, and its own time zone."""
+    """The time zone tables of a running server, and the server's default time zone."""
 
     def __init__(self, server, zone):
         self.server, self.zone = server, zone
@@ -60,8 +60,8 @@ class TimeZones:
 def without_unused(sql):
     """Return the statements without unused zones.
 
-    Each zone begins with an INSERT into `time_zone`. Its name is in the INSERT into `time_zone_name` after that,
-    so the statements before it are held back until the name is known.
+    Each zone begins with an INSERT into `time_zone`. The zone's name follows in an INSERT into `time_zone_name`,
+    so the zone's statements are held back until then.
     """
     kept, zone, unused = [], [], False
     for statement in sql.split(";\n"):

@@ -21,7 +21,8 @@ UPGRADE = "apt-daily-upgrade.service"  # this job must not be interrupted
 UNIT_FILE = rf"{FOLDER}/[^/]+\.(service|socket|timer|path|target)"
 # A unit file, or a drop-in file of a unit that another package may have installed.
 UNIT_OR_DROP_IN = rf"{FOLDER}/([^/]+\.(?:service|socket|timer|path))(?:\.d/.*)?$"
-# Services of the operating system. All other services could disturb a cluster that continues without this node.
+# Services of the operating system. When this node leaves a running cluster, only these start again, because any
+# other service could disturb the remaining nodes.
 OF_SYSTEM = r"(systemd-.+|apt-daily.*|auditd|chrony|cron|nftables|ntp|ntpsec|rsyslog|sshd?)\.\w+"
 VERBS = {"enabled": "enable", "disabled": "disable", "masked": "mask"}
 
@@ -39,7 +40,7 @@ class Units:
         changes: The ledger, which records what the cluster changed on this node.
         initial: The state of the node before these changes; None if an older version did not record it.
         stopped: The units that were stopped to free their ports.
-        restart_previous: Whether services for clients start again too. If false, only those of the system do.
+        restart_previous: Whether all services that ran before start again. If false, only those in OF_SYSTEM do.
     """
 
     def __init__(self, module, changes, initial, stopped, restart_previous=True):
@@ -122,12 +123,12 @@ class Units:
             systemctl(self.module, VERBS[before], name)
 
     def remove_broken_links(self):
-        """Remove the links to units that broke because the units are gone."""
+        """Remove the links that now point to removed units."""
         for path in filter(self.broke_since, initial_state.broken_links()):
             os.unlink(path)
 
     def broke_since(self, path):
-        """Return whether a broken link was not broken before the cluster was installed."""
+        """Return whether a link became broken only after the cluster was installed."""
         if self.initial:
             return path not in self.initial["dangling"]
         return os.path.basename(path) in {*self.started, *self.installed}

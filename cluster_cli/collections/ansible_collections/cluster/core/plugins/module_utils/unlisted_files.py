@@ -15,7 +15,7 @@ LEFT_BY_PURGE = {
 
 
 def remove(module, changes):
-    """Remove the files that the ledger `changes` does not list.
+    """Remove leftovers of the cluster that are not listed in the ledger `changes`.
 
     Call this after the files and packages in the ledger have been removed.
     """
@@ -32,7 +32,7 @@ def remove(module, changes):
 
 
 def remove_folders(module, paths):
-    """Remove the parent directories of these files that are empty and belong to no package."""
+    """Remove each parent directory of these files if it is empty and belongs to no package."""
     folders = {folder for path in paths for folder in parent_folders(path) if os.path.isdir(folder)}
     rc, out, err = module.run_command(["dpkg", "-S", *sorted(folders)])
     packaged = {line.rpartition(": ")[2] for line in out.splitlines()}

@@ -84,7 +84,7 @@ issued:
 FOLDER = "/etc/cluster/certificates"
 AUTHORITY = os.path.join(FOLDER, "ca.pem")
 FRESH_KEY = "/run/cluster-%s.key"  # written by the module `signing_requests`; /run is in memory
-# Only the action plugin uses `scope`, `life_seconds`, and most of these options.
+# `scope`, `life_seconds` and most of the options below are read only by the action plugin.
 OPTIONS = {
     "name": {"type": "str", "required": True},
     "names": {"type": "list", "elements": "str", "default": []},
@@ -118,7 +118,7 @@ def read(path):
 
 
 def public_key_of(private):
-    """Return the public key of a private key as PEM; empty without a key or python3-cryptography."""
+    """Return the public key of a private key as PEM; empty if the key or python3-cryptography is missing."""
     try:
         from cryptography.hazmat.primitives.serialization import Encoding, PublicFormat, load_pem_private_key
 
@@ -161,7 +161,7 @@ def has_right_access(item, path):
 
 
 def installed_state(item):
-    """Return the installed certificate, the public key of key.pem, and whether its files are as they should be."""
+    """Return the installed certificate, the public key of key.pem, and whether the key files are correct."""
     folder = os.path.join(FOLDER, item["name"])
     certificate, key = (read(os.path.join(folder, name)) for name in ("cert.pem", "key.pem"))
     combined = os.path.join(folder, "combined.pem")

@@ -10,10 +10,11 @@ DOCUMENTATION = r"""
 module: coordination
 short_description: Make a node a voting member of an etcd or ZooKeeper cluster
 description:
-  - A node with data continues. Nodes without data join the running cluster as new members, one at a time.
+  - A node with data starts its server on that data.
+  - Nodes without data join the running cluster as new members, one at a time.
   - Members that are no longer in C(members) are replaced, or removed once all other members vote.
   - A new cluster starts only if all nodes answered, and none has data.
-  - Creates and corrects the accounts in the settings of the role.
+  - Creates and corrects the accounts that the settings of the role list.
   - The action plugin of the same name compares the nodes. This module runs one step on one node.
 options:
   engine: {description: The role whose program is run., type: str, choices: [etcd, zookeeper], required: true}

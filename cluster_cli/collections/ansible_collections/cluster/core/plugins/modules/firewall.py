@@ -21,14 +21,14 @@ description:
   - Loads the nftables table C(inet cluster) atomically, now and at boot. Other tables are not changed.
   - Rejects rules that would block new connections from the control machine.
   - A timer on the node restores the previous rules unless the control machine opens a new connection. The action
-    plugin of the same name opens it, on one node first and then on the others.
+    plugin of the same name opens that connection. It changes one node first, and then the others.
   - Compares the loaded rules with the wanted ones, so that manual changes are corrected.
 options:
   state: {description: Whether the table exists., type: str, choices: [present, absent], default: present}
-  content: {description: 'The input for nft, which defines the whole table.', type: str, default: ''}
+  content: {description: 'The definition of the whole table, as input for nft.', type: str, default: ''}
   unit: {description: The text of the systemd unit that loads the table at boot., type: str, default: ''}
   rules:
-    description: The connections that C(content) accepts, to check the access of the control machine.
+    description: The connections that C(content) accepts. Used to check that the control machine keeps access.
     type: list
     elements: dict
     default: []

@@ -93,7 +93,7 @@ class Node:
         return self.module.run_command(["systemctl", "is-active", UNIT])[1].strip()
 
     def look(self):
-        """Return the state of the node. In check mode, the program that reads it may not be installed yet."""
+        """Return the state of the node. In check mode, STATE_PROGRAM might not be installed yet."""
         if self.module.check_mode and not os.path.exists(STATE_PROGRAM):
             return {"running": False}
         rc, out, err = self.module.run_command(["python3", "-I", STATE_PROGRAM])
@@ -165,7 +165,7 @@ class Node:
                 self.module.fail_json(msg=f"cannot create the data directory: {(err or out).strip()[-600:]}")
 
     def stop(self):
-        """Stop a server that runs without a group. Writing its data can exceed systemd's timeout."""
+        """Stop a server that runs without a group. Send SHUTDOWN first: flushing can exceed systemd's timeout."""
         rc, _, _ = self.module.run_command([*CLIENT, "-e", "SHUTDOWN"])
         while rc == 0 and self.active() in ("active", "deactivating"):
             time.sleep(PERIOD)
@@ -176,7 +176,8 @@ class Node:
     def kill(self):
         """Kill a server that waits for its group, because it accepts no commands.
 
-        A server that is still in crash recovery is not killed. It is stopped when it has finished.
+        A server that is still in crash recovery is not killed. This method waits for the recovery to finish, and
+        then stops the server.
         """
         deadline = time.monotonic() + self.module.params["timeout"]
         while self.active() == "activating" and not has_group_port() and self.restarts() < RESTARTS:
@@ -192,7 +193,7 @@ class Node:
             restore_data(back)
 
     def disable_galera(self):
-        """Start the server without Galera from now on, so that a state transfer cannot replace its data."""
+        """Turn Galera off for all later starts of the server, so that a state transfer cannot replace its data."""
         with open(GALERA_OFF, "w", encoding="utf-8") as handle:
             handle.write("# Written by cluster. This server has databases that its group does not have.\n")
             handle.write("[mariadbd]\nwsrep_on = OFF\n")

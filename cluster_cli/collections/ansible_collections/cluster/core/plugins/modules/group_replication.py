@@ -17,8 +17,8 @@ module: group_replication
 short_description: Start a MySQL node as a member of its group
 description:
   - If the group runs, other nodes join it.
-  - If it does not run, the node that has all transactions of all nodes starts it, but only if every node answered.
-    The action plugin of the same name compares the nodes.
+  - If the group is down, it is started by the node that has the transactions of all nodes, but only if every node
+    answered. The action plugin of the same name compares the nodes.
   - A stopped server is started. A server with an outdated configuration is restarted, but only if it is in no
     group. Members of the group are not changed.
   - The systemd unit named in C(join) joins the group, now and after each start of the server.
@@ -43,10 +43,10 @@ options:
     choices: [look, begin, join]
     default: look
   site:
-    description: Name of this site, if the database has two. The group then does not make its primary writable.
+    description: Name of this site, if the database has two sites. If set, the group leaves its primary read-only.
     type: str
     default: ''
-  copy: {description: Let a node without data clone all data of another node., type: bool, default: false}
+  copy: {description: Make an empty node clone the data of another node., type: bool, default: false}
 author: the cluster maintainers
 """
 
@@ -137,9 +137,10 @@ class Node:
         return bool(self.params["site"] and self.server.query("SHOW TABLES IN mysql LIKE 'cluster\\_site'"))
 
     def service_decides(self):
-        """Return whether only role sites may make the primary writable.
+        """Return whether making the primary writable is left to the service of the role `sites`.
 
-        A running database that is getting its second site keeps working until that role has run.
+        This is false for an existing database that is getting a second site: it must stay writable until the role
+        has run.
         """
         if not self.params["site"]:
             return False
@@ -184,7 +185,7 @@ class Node:
         self.changed = True
 
     def shut_down(self):
-        """Shut the server down. Writing its data can take longer than systemd's timeout."""
+        """Shut the server down with SQL, because flushing its data can exceed systemd's stop timeout."""
         self.server.query("SHUTDOWN")
         while self.systemctl("is-active", UNIT) in ("active", "deactivating"):
             time.sleep(PERIOD)
@@ -208,7 +209,7 @@ class Node:
         self.changed = True
 
     def ensure_account(self, state):
-        """Create the account that nodes use for recovery, and let this node use it."""
+        """Create the account that nodes use for recovery, and configure this node to use it."""
         self.changed |= RecoveryAccount(self.module, self.server).ensure(is_member=state in MEMBER_STATES)
 
     def begin(self):
@@ -253,7 +254,7 @@ class Node:
             self.server.query("STOP GROUP_REPLICATION")
 
     def discard_own_transactions(self):
-        """Delete the transactions of a node without user data. With them, the group would reject the node."""
+        """Delete the GTIDs of a node that has no user data, because the group would otherwise reject the node."""
         has = self.transactions()
         if has and self.is_new(has) and not self.is_member():
             self.server.query("RESET BINARY LOGS AND GTIDS")

@@ -43,7 +43,7 @@ options:
       state:
         description:
           - Whether the file exists.
-          - With C(kept), only its owner and mode are managed, not its content. It may be a directory or missing.
+          - With C(kept), only its owner and mode are managed. The path can be a directory, and need not exist.
         type: str
         choices: [present, absent, kept]
         default: present
@@ -191,7 +191,7 @@ def difference(item, before):
 
 
 def unlisted(files):
-    """Yield an item that removes a file, for each file in a `folder` that is not in the list."""
+    """Yield an item with the state "absent" for each file that is below a `folder` but not in `files`."""
     listed = {item["path"] for item in files}
     defaults = {key: option.get("default") for key, option in FILE_OPTIONS.items()}
     for folder in sorted({item["folder"] for item in files if item["folder"]}):

@@ -26,7 +26,7 @@ description:
 options:
   replication_passwords:
     description:
-      - Passwords of the account C(cluster_replication), which replicas outside the database use. At most two.
+      - At most two passwords of C(cluster_replication), the account for replicas outside the database.
       - Empty if there are no such replicas.
     type: list
     elements: str
@@ -56,7 +56,7 @@ statements: {description: Executed statements without passwords., type: list, el
 
 SOCKET = "/run/mysqld/mysqld.sock"
 SITE_REPORTS = "/run/cluster-sites"
-REPLICA_SECONDS = 60  # how long to wait for a replica to acknowledge; a restarted replica needs less
+REPLICA_SECONDS = 60  # how long to wait for an acknowledging replica; enough for a replica to restart
 REPLICATE = "REPLICATION SLAVE"
 REPLICATION_ACCOUNT = {"name": "cluster_replication", "schemas": [], "rights": REPLICATE}
 MONITORING_PRIVILEGES = ("BINLOG MONITOR", "PROCESS", "SLAVE MONITOR")  # the state of the server, but no data

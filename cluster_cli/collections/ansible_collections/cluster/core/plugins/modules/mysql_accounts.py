@@ -48,7 +48,7 @@ HEALTH_CHECK_TABLES = (
 )
 # Monitoring can read the state of the server, but no data of applications.
 MONITORING_PRIVILEGES = [(("PROCESS", "REPLICATION CLIENT"), "*.*"), (("SELECT",), "`performance_schema`.*")]
-# The system account of the server, for backups and copies. It can read all data files anyway.
+# Backups and copies run as the server's system account. Its privileges add no risk: it can read all data files.
 BACKUP_ACCOUNT = "mysql"
 BACKUP_PRIVILEGES = [
     (("SELECT", "RELOAD", "PROCESS", "REPLICATION SLAVE", "REPLICATION CLIENT"), "*.*"),
@@ -119,7 +119,7 @@ def statements(server, wanted_schemas, wanted, watcher=""):
 
 
 def require_acknowledgement(module, server):
-    """Fail if no replica acknowledges writes. A waiting account statement would block all logins."""
+    """Fail if no replica acknowledges writes: an account statement would then hang and block all logins."""
     waits = server.query("SHOW GLOBAL VARIABLES LIKE 'rpl\\_semi\\_sync\\_source\\_enabled'")
     clients = server.query("SHOW GLOBAL STATUS LIKE 'rpl\\_semi\\_sync\\_source\\_clients'")
     if waits[:1] and waits[0][1] == "ON" and clients[:1] and clients[0][1] == "0":

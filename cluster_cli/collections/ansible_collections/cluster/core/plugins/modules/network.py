@@ -23,8 +23,9 @@ description:
     Other interfaces are not changed.
   - Fails before any change if an interface does not exist, if another program manages it and C(take_over) is
     false, or if the node would lose the address that the control machine connects to.
-  - A timer on the node restores the previous configuration unless the control machine opens a new connection. The
-    next boot restores it, too. The action plugin of the same name opens the connection, on one node first.
+  - A timer on the node restores the previous configuration unless the control machine opens a new connection. A
+    reboot before that confirmation restores the previous configuration, too.
+  - The action plugin of the same name opens the new connection. It changes one node first, and then the others.
 options:
   interfaces:
     description: The interfaces. Physical ones are first, then bonds, then VLANs.
@@ -46,7 +47,7 @@ options:
           via: {description: Address of the router., type: str, required: true}
   files: {description: Text of each file in /etc/systemd/network by file name., type: dict, required: true}
   take_over:
-    description: Whether interfaces that ifupdown, NetworkManager or netplan manages may be changed.
+    description: Whether to take over interfaces that are managed by ifupdown, NetworkManager or netplan.
     type: bool
     default: false
   rollback: {description: Seconds until the previous configuration is restored., type: int, default: 60}

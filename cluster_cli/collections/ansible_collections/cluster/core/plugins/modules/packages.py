@@ -34,7 +34,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 missing:
-  description: The packages that were not installed.
+  description: The packages that were missing before the task.
   type: list
   elements: str
   returned: always
@@ -48,8 +48,8 @@ versions:
 def main():
     """Record the packages.
 
-    The action plugin calls this twice: before an installation without any packages, which records the initial
-    state of the node, and after the installation.
+    The action plugin calls this twice. The call before the installation has empty lists, and records only the
+    initial state of the node. The call after the installation records the packages.
     """
     module = AnsibleModule(
         argument_spec={

@@ -12,8 +12,8 @@ short_description: Set up a primary and its replicas
 description:
   - A node that takes writes remains the primary. Nodes without data receive a copy. Other nodes continue to
     replicate from their last position.
-  - If no node takes writes, the former primary does so again, but only if all nodes answered and it has or can
-    fetch all transactions.
+  - If no node takes writes, the former primary becomes writable again. For this, all nodes must have answered,
+    and the former primary must have all transactions or be able to fetch them.
   - The action plugin of the same name compares the nodes. This module runs one step on one node.
 options:
   members: {description: 'The data nodes, in a fixed order.', type: list, elements: str, required: true}
@@ -38,7 +38,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 answer: {description: Result of the step., type: dict, returned: success}
-refused: {description: Whether the step is known not to have succeeded., type: bool, returned: failure}
+refused: {description: Whether the step is known to have failed., type: bool, returned: failure}
 primary: {description: The node that takes writes., type: str, returned: by the action plugin}
 delays: {description: Whether this node's delay has to be set again., type: bool, returned: by the action plugin}
 """

@@ -21,7 +21,7 @@ description:
   - Running services are reloaded or restarted on one node at a time. The first failure stops the change on the
     other nodes. The action plugin of the same name controls the order.
   - If a running service is not healthy after the change, its previous files are restored, and it is reloaded or
-    restarted with them. The task fails in any case. M(cluster.core.managed_files) keeps the previous files.
+    restarted with them. The task still fails. M(cluster.core.managed_files) keeps the previous files.
 options:
   service: {description: The systemd unit., type: str, required: true}
   config: {description: Files and directories that the service reads., type: list, elements: path, default: []}
@@ -53,14 +53,14 @@ options:
     default: true
   helpers:
     description:
-      - Other files and directories that the configuration uses. They are restored with it, but their change alone
-        causes no reload.
+      - Other files and directories that the configuration uses. They are restored with the configuration, but a
+        change to them alone causes no reload.
     type: list
     elements: path
     default: []
   enabled: {description: Whether the unit starts at boot., type: bool, default: true}
   canary:
-    description: Whether the other nodes are changed in parallel when the first one is healthy.
+    description: Whether the other nodes are changed in parallel once the first one is healthy.
     type: bool
     default: false
   start_last:
@@ -218,7 +218,7 @@ class Service:
         return 0 if rc else int(out) if out.strip().isdigit() else 1
 
     def restart_is_forbidden(self, action):
-        """Return whether a restart is needed that the command `keep_running_if` currently forbids."""
+        """Return whether the action is a restart, and the command `keep_running_if` forbids it now."""
         if action != "restart" or not self.params["keep_running_if"]:
             return False
         return self.module.run_command(self.params["keep_running_if"], use_unsafe_shell=True)[0] == 0
@@ -226,7 +226,8 @@ class Service:
     def prepare_unit(self):
         """Enable the unit and read changed unit files, with one daemon-reload for both.
 
-        systemd does not notice new drop-in directories by itself. A daemon-reload takes much longer than a start.
+        systemd does not notice new drop-in directories, so any listed file below /etc/systemd/system causes a
+        daemon-reload. Unneeded daemon-reloads are avoided, because each takes much longer than a start.
         """
         enabling = self.params["enabled"] and self.state.get("UnitFileState") == "disabled"
         if enabling:
@@ -335,7 +336,7 @@ class Service:
         self.prepare_unit()
         for verb in dict.fromkeys([action, "restart"]):
             systemctl(self.module, "reset-failed", self.name)
-            self.call_systemd(verb)  # after an error, the service may still run with its previous configuration
+            self.call_systemd(verb)  # ignore errors: the service might still run with its previous configuration
             if not (problem := last.wait(working)):
                 self.record()
                 return f"{names} was undone, and {self.name} is healthy with its previous configuration."

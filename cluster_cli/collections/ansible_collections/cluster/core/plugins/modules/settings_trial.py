@@ -1,5 +1,5 @@
 #!/usr/bin/python
-"""Try settings that need a restart on one node of a database, before the other nodes get them."""
+"""If new settings need a restart, try them on one node of a database before the other nodes get them."""
 
 import os
 import shlex
@@ -21,11 +21,11 @@ module: settings_trial
 short_description: Try settings that need a restart on one node first
 description:
   - If the settings of a running database change, the node that clients use least gets them first. The action
-    plugin of the same name chooses it.
-  - If its server does not start or is not healthy, its previous settings are restored, and the task fails with the
-    errors of the server. The other nodes are not changed.
+    plugin of the same name chooses that node.
+  - If the server on that node does not start or is not healthy, its previous settings are restored, and the task
+    fails with the errors of the server. The other nodes are not changed.
   - Tries nothing if no restart is needed, if the database does not run yet, or if clients use the only healthy
-    node. Then errors appear when the settings are applied.
+    node. In these cases, errors appear only later, when the settings are applied.
 options:
   name: {description: Name of the database., type: str, required: true}
   members: {description: 'The data nodes, in a fixed order.', type: list, elements: str, required: true}
@@ -36,7 +36,7 @@ options:
     type: str
     required: true
   in_use:
-    description: Shell command that succeeds if clients use the server. It may print a number that says how much.
+    description: Shell command that succeeds if clients use the server. It may print their load as a number.
     type: str
     required: true
   timeout: {description: Seconds until the server must be healthy., type: int, default: 600}

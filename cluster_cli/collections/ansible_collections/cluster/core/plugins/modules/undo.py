@@ -31,9 +31,9 @@ description:
 options:
   restart_previous:
     description:
-      - Whether services for clients that ran before the cluster start again. Set it to false if the other nodes of
-        the cluster keep running, because an old keepalived would claim the virtual IP, and an old database server
-        has old data.
+      - Whether to restart the client-facing services that ran before the cluster was installed.
+      - Set it to false if the other nodes of the cluster keep running, because an old keepalived would claim the
+        virtual IP, and an old database server would serve old data.
     type: bool
     default: true
 author: the cluster maintainers

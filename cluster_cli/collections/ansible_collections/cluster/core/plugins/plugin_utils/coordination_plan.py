@@ -29,7 +29,8 @@ class UnknownStateError(Exception):
 def is_new(states: Mapping[str, NodeState], members: Sequence[str]) -> bool:
     """Return whether all nodes are empty, so that they start a new cluster.
 
-    `states` has the nodes that answered. Raises UnknownStateError if these are empty and another node is missing.
+    `states` has the nodes that answered. Raises UnknownStateError if none of them has data and another node did
+    not answer.
     """
     if any(state.cluster or state.holds for state in states.values()):
         return False

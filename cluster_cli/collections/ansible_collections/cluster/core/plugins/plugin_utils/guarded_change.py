@@ -10,7 +10,7 @@ from ansible.errors import AnsibleConnectionFailure
 from ansible.plugins.action import ActionBase
 from ansible_collections.cluster.core.plugins.plugin_utils.node_messages import NodeMessages
 
-EXTRA_SECONDS = 20  # seconds after the rollback until a node that does not answer counts as lost
+EXTRA_SECONDS = 20  # a node counts as lost if it still does not answer this long after the rollback
 
 
 class GuardedChange(ActionBase):  # type: ignore[misc]
@@ -98,14 +98,14 @@ class GuardedChange(ActionBase):  # type: ignore[misc]
         return False
 
     def late_message(self, rollback: int) -> str:
-        """Return the message for a rollback although a new connection worked: the confirmation came too late."""
+        """Return the message for a rollback in which a new connection worked, but the confirmation came late."""
         return (
             f"this control machine can connect with {self.NEW}, but the confirmation took more than {rollback} s, "
             "so the node restored the previous state. Increase `rollback` in the topology."
         )
 
     def blocked_message(self, caller: str, rollback: int) -> str:
-        """Return the message for a rollback because no new connection worked."""
+        """Return the message for a rollback in which no new connection worked."""
         return (
             f"{self.NEW} blocked this control machine ({describe_connection(caller)}), so the node restored the "
             f"previous state after {rollback} s. The other nodes were not changed. {self.REMEDY}"

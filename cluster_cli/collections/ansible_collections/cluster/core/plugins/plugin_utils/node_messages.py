@@ -45,12 +45,12 @@ class NodeMessages:
         wait(lambda: set(nodes) <= {*self.senders(message), *self.senders("failed")}, seconds)
 
     def states(self, members: Collection[str], seconds: float, message: str = "state") -> dict[str, Any]:
-        """Return the states that nodes published as JSON, when all members in this play have done so or failed."""
+        """Wait until each member in this play has published its state as JSON or failed. Return the states."""
         self.wait_for(message, set(members) & set(self.nodes), seconds)
         return {node: json.loads(self.text(message, node)) for node in self.senders(message)}
 
     def wait_for_less_used_nodes(self, own_usage: int) -> None:
-        """Wait until all nodes that clients use less than this one have changed, or one of them failed.
+        """Wait until every node with a lower usage than `own_usage` is changed, or until any node fails.
 
         The text of the message `state` is how much clients use a node. It is empty if the node does not change.
         """

@@ -1,8 +1,8 @@
 """Decide which node is the primary and what the others do, from the states of all nodes. These are pure functions.
 
 A node that takes writes remains the primary. If there is none, a new one is chosen only if all nodes answered and
-one of them has all writes. MariaDB's documentation, "Semisynchronous Replication": an acknowledged write is on
-the primary, and at least one replica has received it.
+one of them has all writes. The plan relies on a guarantee in MariaDB's documentation, "Semisynchronous
+Replication": an acknowledged write is on the primary, and at least one replica has received it.
 """
 
 from __future__ import annotations
@@ -139,7 +139,7 @@ def plan_without_primary(states: Mapping[str, NodeState], members: Sequence[str]
 
 
 def can_supply(states: Mapping[str, NodeState], source: str, primary: str) -> bool:
-    """Return whether `source` can give back the writes that the primary sent to it and then lost in a crash.
+    """Return whether `source` has received, and can send back, the writes that the primary lost in a crash.
 
     The source must have all other writes of the primary, and its SQL thread must run.
     """
@@ -153,7 +153,7 @@ def parts(
     """Return what each node other than the primary does.
 
     If the primary first fetches missing writes from another node, `after` is that node. The nodes are then
-    compared with its history instead of the primary's.
+    compared with the history of `after` instead of the primary's.
     """
     history = states[after or primary].history
     goal = states[after].latest_position if after else ""
