@@ -10,7 +10,7 @@ from cluster_cli.topology.fields import AnySubnet, Name, NodeName, TextFormat
 FOLDER = "/var/lib/cluster-shares"  # directory in which a node keeps its copies (GlusterFS bricks) of shares
 MANAGEMENT_PORT, NFS_PORT = 24007, 2049  # registered for GlusterFS and NFS
 # Each copy (brick) has its own port. A restarted brick gets another port, because the old port is blocked for a
-# minute.
+# minute. So each share needs two ports.
 COPY_PORTS = range(49152, 49160)
 MAX_SHARES = len(COPY_PORTS) // 2  # maximum number of shares on one node
 

@@ -43,7 +43,7 @@ def expanded(tree: Tree) -> tuple[Tree, LocatedProblems]:
 
 
 def with_defaults(tree: Tree) -> Tree:
-    """Return the tree with the settings of node_defaults in every node that does not have its own."""
+    """Return the tree with node_defaults merged into every node. A node's own settings have priority."""
     nodes = tree.parts.get("nodes")
     if DEFAULTS not in tree.parts or nodes is None or not isinstance(nodes[1].plain, dict):
         return tree
@@ -155,7 +155,7 @@ class Ranges:
 
 
 def is_node(kind: Any) -> bool:
-    """Return whether a type is for names of nodes."""
+    """Return whether the values of this type are node names."""
     return get_origin(kind) is Annotated and bool(
         {NODE, KEY} & {mark for mark in kind.__metadata__ if isinstance(mark, str)}
     )

@@ -91,7 +91,7 @@ def balancers_of(topology: Topology, database: str) -> tuple[str, ...]:
 
 @cached_per_topology
 def linked_balancers(topology: Topology, balancer: str) -> tuple[str, ...]:
-    """Return a load balancer, and all that must agree with it on the node that takes the writes of a database."""
+    """Return this load balancer and all others that must send a database's writes to the same node as it does."""
     linked, groups = {balancer}, [set(balancers_of(topology, name)) for name in pairs(topology)]
     while joining := [group for group in groups if group & linked and not group <= linked]:
         linked = linked.union(*joining)
@@ -99,7 +99,7 @@ def linked_balancers(topology: Topology, balancer: str) -> tuple[str, ...]:
 
 
 def with_inherited_fields(topology: Topology) -> Topology:
-    """Return the topology in which second sites have the fields of their first sites, unless they set them."""
+    """Return the topology in which each second site inherits its unset fields from its first site."""
     return copied_with_inherited_fields(topology) if pairs(topology) else topology
 
 
@@ -112,13 +112,13 @@ def copied_with_inherited_fields(topology: Topology) -> Topology:
 
 
 def inherit(second: Database, first: Database) -> Database:
-    """Return a second site with the fields of the first one. Its own server settings are added to the first's."""
+    """Return `second` with its unset fields taken from `first`. The server settings of both are merged."""
     missing = {name: getattr(first, name) for name in INHERITED_FIELDS if name not in second.model_fields_set}
     return second.model_copy(update=missing | {"settings": first.settings | second.settings})
 
 
 def is_inherited(topology: Topology, path: FieldPath) -> bool:
-    """Return whether a path is in a field that a second site inherits. The first site reports its problems."""
+    """Return whether a path is in an inherited field. Problems there are reported only for the first site."""
     database = topology.databases.get(str(path[1])) if len(path) > 2 and path[0] == "databases" else None
     if database is None or database.second_site is None:
         return False

@@ -109,7 +109,7 @@ def sources_by_address(
 
 @cached_per_topology
 def clients(topology: Topology) -> Sources:
-    """Return the networks that can use the frontends: `firewall.clients` and operators, or by default any."""
+    """Return the networks that can use the frontends: `firewall.clients` and operators. The default is anyone."""
     clients = topology.firewall.clients
     return (*clients, *operators(topology)) if clients else anyone(topology)
 
@@ -182,7 +182,7 @@ def every_node(topology: Topology, network: NetworkName = "cluster") -> Sources:
 def collapsed(topology: Topology, *sources: Sources) -> list[str]:
     """Return the shortest list of networks for these sources.
 
-    The same arguments return the same list object, which an inventory stores once.
+    Calls with the same arguments return the same list object, so that an inventory stores the list only once.
     """
     cache, key = collapsed_by_id(topology), tuple(map(id, sources))
     if key not in cache:

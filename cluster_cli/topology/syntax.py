@@ -1,6 +1,6 @@
 """Read YAML as a tree of plain values with their positions in the file.
 
-It uses the parser's events instead of ruamel's constructor. That constructor stops at the first duplicate key,
+This module uses the parser's events, because ruamel's constructor stops at the first duplicate key,
 expands aliases without a limit and converts dates to objects. The syntax is YAML 1.2 (core schema), so `on` is
 text.
 """
@@ -114,7 +114,7 @@ Parts = dict[str | int, tuple[Position, Tree]]
 
 
 def size_of(parts: Parts) -> int:
-    """Return the number of values in a map or list, with itself."""
+    """Return the number of values in a map or list, counting the map or list itself."""
     return 1 + sum(tree.size for _, tree in parts.values())
 
 

@@ -1,4 +1,4 @@
-"""Validate a tree, and report all problems at once, including those that rules find in an invalid topology."""
+"""Validate a tree, and report all problems at once. If some parts are invalid, the rules still check the rest."""
 
 import difflib
 from collections.abc import Iterable, Iterator
@@ -73,7 +73,7 @@ def valid_parts(tree: dict[str, Any]) -> ValidParts:
 
 
 def without_redundant(details: list[ErrorDetails]) -> list[ErrorDetails]:
-    """Remove "must not be empty" for lists whose only entries have problems of their own."""
+    """Drop the error "must not be empty" if a list counts as empty only because its entries are invalid."""
     inner = {detail["loc"][:i] for detail in details for i in range(len(detail["loc"]))}
     return [detail for detail in details if detail["type"] != "too_short" or detail["loc"] not in inner]
 
@@ -134,9 +134,9 @@ def without(tree: Any, path: FieldPath) -> Any:
 
 
 def known_keys(path: FieldPath) -> Iterable[str]:
-    """Return the valid keys at the place of an unknown one."""
+    """Return the keys that are valid in the map that contains the unknown key at `path`."""
     model: Any = Topology
-    chosen = False  # whether the next step is a name chosen by the user, which can be the name of a field
+    chosen = False  # whether the next step is a user-chosen name; if so, it must not be looked up as a field
     for step in path[:-1]:
         field = None if chosen else getattr(model, "model_fields", {}).get(step)
         model = model_in(field.annotation) if field else model

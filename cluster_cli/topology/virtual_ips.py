@@ -1,4 +1,4 @@
-"""The network of each virtual IP, in which nodes send VRRP advertisements."""
+"""The network in which nodes send the VRRP advertisements for each virtual IP."""
 
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass

@@ -1,4 +1,4 @@
-"""Iterate over parts of a topology that several rules need, with their paths."""
+"""Iterators that several rules share. Each one yields parts of a topology, with their paths or names."""
 
 from collections.abc import Iterator
 from typing import get_args

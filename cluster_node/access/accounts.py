@@ -11,7 +11,7 @@ The program prints a JSON object with the keys:
     problems: The conflicts that prevent all changes.
     files: The files that sshd needs to permit the logins. The caller writes them.
 
-Every account that this program creates joins the group GROUP. That is how it finds former operators.
+Every account that this program creates joins the group GROUP. The program uses the group to find former operators.
 """
 
 import glob

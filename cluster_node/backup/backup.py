@@ -111,6 +111,6 @@ def parse(snapshots: Iterable[Mapping[str, Any]]) -> tuple[list[Backup], list[Sn
 
 
 def unfinished(others: Iterable[Snapshot], database: str, kinds: Iterable[str]) -> list[str]:
-    """Return the ids of the incomplete snapshots of the given kinds that interrupted runs left behind."""
+    """Return the ids of the incomplete snapshots of these kinds. Interrupted runs leave such snapshots behind."""
     wanted = {f"kind:{kind}" for kind in kinds}
     return [snapshot for snapshot, tags in others if f"database:{database}" in tags and wanted & {*tags}]

@@ -26,7 +26,7 @@ PURGED = 410  # the HTTP status with which a node reports that it has purged the
 
 
 class GapError(RefusedError):
-    """No node still has the changes after the last download. Backups can only continue with a new full copy."""
+    """The changes that follow the last download are gone from all nodes. Backups need a new full copy."""
 
 
 def fetch(settings: Settings, database: Database, repository: Repository) -> Backup | None:
@@ -94,7 +94,7 @@ def fetch_from(
 
 
 def read_about(chunks: Iterator[memoryview]) -> tuple[Any, Iterable[memoryview]]:
-    """Return the content of about.json, which begins a stream of binary logs, and the complete stream."""
+    """Return the content of about.json (the first file in a stream of binary logs), and the complete stream."""
     first = next(chunks, memoryview(b""))
     with tarfile.open(fileobj=io.BytesIO(first[:MAX_ABOUT_BYTES]), mode="r:", errorlevel=2) as tar:
         info = tar.next()

@@ -1,4 +1,4 @@
-"""Delete backups of a database that the policy does not keep."""
+"""Delete a database's backups once the retention policy no longer keeps them."""
 
 import time
 
@@ -22,6 +22,6 @@ def delete_expired(settings: Settings, database: Database, repository: Repositor
 
 
 def last_proven_copy(database: str) -> set[str]:
-    """Return the id of the full copy that last passed a restore test. It is kept until another test passes."""
+    """Return the id of the full copy that last passed a restore test. The copy is kept until another passes."""
     good = results.read()["databases"].get(database, {}).get("proof", {}).get("good") or {}
     return set(good.get("chain", [])[:1])

@@ -118,7 +118,7 @@ def list_backups(settings: Settings) -> Result:
 
 
 def source_states(settings: Settings) -> Result:
-    """Return the states of the nodes of all databases, and the errors of those that do not answer."""
+    """Return, for each database, the states of its nodes and the errors of the nodes that do not answer."""
     answers = {each["name"]: states(settings, each) for each in settings["databases"]}
     return {
         name: {"nodes": {source.name: state for source, state in nodes.items()}, "silent": errors}

@@ -46,8 +46,8 @@ def select_source(
 ) -> tuple[CopySource | None, Backup | None]:
     """Return the node that provides the copy, and the copy to build on (None for a full copy).
 
-    An incremental copy must come from the same data files as its base. The primary provides one only if no replica
-    is usable.
+    An incremental copy must come from the same data files as its base. The primary provides an incremental copy
+    only if no replica is usable.
     """
     sources = usable(nodes)
     base = latest_copy(backups, database["name"])

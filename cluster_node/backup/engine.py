@@ -20,7 +20,7 @@ class Engine(ABC):
     server: ClassVar[str]
     log_printer: ClassVar[tuple[str, ...]]  # the command that prints binary logs as text
     session: ClassVar[str]  # SQL that prepares a session for reading all tables
-    not_restored: ClassVar[tuple[str, ...]]  # prefixes of the file names in a copy that a restore leaves out
+    not_restored: ClassVar[tuple[str, ...]]  # a restore skips the files whose names start with these prefixes
 
     @abstractmethod
     def unpack_command(self, folder: str) -> list[str]:

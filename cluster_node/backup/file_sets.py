@@ -131,7 +131,7 @@ def last_copies(backups: Iterable[Backup], files: FileSet) -> list[Backup]:
 
 
 def verify(_settings: Settings, files: FileSet, repository: Repository) -> dict[str, Any]:
-    """Read the last copy of every node, and return its number of files. Raise RefusedError if it is damaged."""
+    """Read the last copy of every node, and count the files in each. Raise RefusedError if a copy is damaged."""
     backups, _ = repository.snapshots()
     counts = {}
     for copy in last_copies(backups, files):

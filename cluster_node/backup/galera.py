@@ -42,7 +42,7 @@ FORGET_MEMBERS = "DELETE FROM mysql.wsrep_cluster_members; DELETE FROM mysql.wsr
 
 
 def last_numbered(lines: Iterable[str], domain: int) -> tuple[str, int] | None:
-    """Return the GTID and seqno of a domain's last transaction with a seqno in printed binary logs."""
+    """Search printed binary logs for a domain's last transaction that has a seqno. Return its GTID and seqno."""
     last, gtid = None, ""
     for line in lines:
         if match := GTID.search(line):
@@ -53,7 +53,7 @@ def last_numbered(lines: Iterable[str], domain: int) -> tuple[str, int] | None:
 
 
 def last_numbered_in(paths: Sequence[str], domain: int) -> tuple[str, int] | None:
-    """Return the GTID and seqno of a domain's last transaction with a seqno in these binary logs."""
+    """Search these binary logs for a domain's last transaction that has a seqno. Return its GTID and seqno."""
     process = subprocess.Popen(
         [*MariaDB.log_printer, *paths], stdout=subprocess.PIPE, stderr=subprocess.DEVNULL, encoding="utf-8",
         errors="replace",

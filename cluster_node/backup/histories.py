@@ -17,7 +17,7 @@ def select(backups: Iterable[Backup], database: str, *kinds: str) -> list[Backup
 
 
 def history_at(backups: Iterable[Backup], database: str, moment: float | None = None) -> str:
-    """Return the id of the mark that began the history at a moment (default: now), or "" for the first history."""
+    """Return the history that was current at a moment (default: now): its mark's id, or "" for the first one."""
     marks = [each.id for each in select(backups, database, RESTORED) if moment is None or each.at <= moment]
     return marks[-1] if marks else ""
 

@@ -48,7 +48,7 @@ class Folder:
         return os.path.exists(os.path.join(self.path, "config"))
 
     def check_writable(self) -> None:
-        """Do nothing: restic itself reports errors of a directory well."""
+        """Do nothing: restic's own error message is clear enough if a directory is not writable."""
 
 
 def location(settings: Settings) -> Location:

@@ -46,7 +46,7 @@ class MariaDB(Engine):
         return data
 
     def server_command(self, data: str, socket: str) -> list[str]:
-        """See the base class. mariabackup wrote the settings that the files need."""
+        """See the base class. mariabackup wrote the server settings that the data files need to backup-my.cnf."""
         return [
             self.server, f"--defaults-file={data}/backup-my.cnf", f"--datadir={data}", f"--socket={socket}",
             f"--pid-file={socket}.pid", f"--log-error={data}.log", *SERVER_OPTIONS,
@@ -63,7 +63,7 @@ class MariaDB(Engine):
     def replay_command(
         self, position: str, start: str, domain: int, goal: str, stop: str, *, last: bool
     ) -> list[str]:
-        """See the base class. mariadb-binlog needs a start position in all domains, even if it skips them."""
+        """See the base class. mariadb-binlog needs a start position for every domain, even for those it skips."""
         others = gtid.outside_domain(start, domain)
         words = ["mariadb-binlog", "--no-defaults", f"--do-domain-ids={domain}"]
         words += [f"--start-position={','.join(filter(None, (position, others)))}"]

@@ -26,7 +26,7 @@ def take_ownership(settings: Settings, account: str) -> None:
 
 
 def change_owner(top: str, owner: pwd.struct_passwd) -> None:
-    """Change the owner of a directory, after that of its content. Files with several hard links are skipped."""
+    """Change the owner of a directory tree, from the bottom up. Files with several hard links are skipped."""
     for folder, _, names in os.walk(top, topdown=False):
         os.chown(folder, owner.pw_uid, owner.pw_gid)
         for name in names:

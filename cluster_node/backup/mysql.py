@@ -15,7 +15,7 @@ SERVER_OPTIONS = (
     "--skip-name-resolve",
 )  # fmt: skip
 INIT_FILE = "rights.sql"
-# The backup program logs in as this account. In the copied database, the account has only read privileges.
+# The backup program logs in as this account. The copy gives it only read privileges, so grant it all.
 PRIVILEGES = """CREATE USER IF NOT EXISTS 'mysql'@'localhost' IDENTIFIED WITH auth_socket;
 GRANT ALL ON *.* TO 'mysql'@'localhost';
 """
@@ -44,7 +44,7 @@ class MySQL(Engine):
         return os.path.join(folder, FULL_COPY)
 
     def server_command(self, data: str, socket: str) -> list[str]:
-        """See the base class. The copy has the settings that its files need."""
+        """See the base class. cluster-backup.cnf in the copy has the server settings that the data files need."""
         return [
             self.server, f"--defaults-file={data}/cluster-backup.cnf", f"--datadir={data}", f"--socket={socket}",
             f"--pid-file={socket}.pid", f"--log-error={data}.log",
@@ -56,7 +56,7 @@ class MySQL(Engine):
         return ["mysql", "--no-defaults", f"--socket={socket}", "--binary-mode", "-BN", "--raw"]
 
     def position(self, query: Query, _expected: str) -> str:
-        """See the base class. A copy's position is known only to the server, which prints a line per UUID."""
+        """See the base class. Only the server knows a copy's position. It prints one line per UUID."""
         return "".join("".join(row) for row in query("SELECT @@GLOBAL.gtid_executed"))
 
     def replay_command(

@@ -1,6 +1,6 @@
 """Statements in the output of mysqlbinlog.
 
-The SQL behind row changes follows the event `Rows_query`, with "# " before each line. The log contains
+The SQL that caused row changes is printed after the event `Rows_query`, with "# " before each line. The log has
 that event only if binlog_rows_query_log_events was on (see MySQL's manual).
 """
 
@@ -35,7 +35,7 @@ class Transaction:
 
 
 def read(lines: Iterable[str], before: str) -> Iterator[Statement]:
-    """Yield the transactions with statements or changed rows. Those in `before`, a set of GTIDs, are skipped."""
+    """Yield the transactions that have statements or change rows. Skip those in the GTID set `before`."""
     seen, current = dict(GtidSet.parse(before).parts), Transaction()
     for line in lines:
         if event := EVENT.match(line):

@@ -70,7 +70,7 @@ def choices(backups: Sequence[Backup], mark: Backup) -> str:
 
 
 def end_before(backups: Sequence[Backup], mark: Backup) -> str:
-    """Return the end of the history before a mark, for `cluster restore --at`.
+    """Return the last point of the history that precedes a mark, for `cluster restore --at`.
 
     The result is a GTID position, or a time if the new database has reused the same GTIDs.
     """

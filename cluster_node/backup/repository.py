@@ -77,7 +77,7 @@ class Repository:
 
     @cached_property
     def lock_options(self) -> list[str]:
-        """The options that make restic wait for its lock. Empty if this version changes tags without a lock."""
+        """The options that make restic wait for its lock. Empty if the installed restic is older than 0.17."""
         match = re.search(r"restic (\d+)\.(\d+)", self.run("version"))
         new = match and (int(match[1]), int(match[2])) >= LOCKS_TAGS
         return ["--retry-lock", LOCK_TIMEOUT] if new else []
@@ -157,7 +157,7 @@ class Repository:
                 return
 
     def kept(self, with_tags: Sequence[str], keep: Mapping[str, int]) -> set[str]:
-        """Return the ids of snapshots with all of these tags that the policy keeps, as restic selects them."""
+        """Ask restic which of the snapshots with all of these tags the retention policy keeps. Return the ids."""
         chosen = [f"--keep-{name}={keep[name]}" for name in ("daily", "weekly", "monthly") if keep[name]]
         words = ["--group-by", "", "--tag", ",".join([COMPLETE, *with_tags]), "--keep-last=1", *chosen]
         output = self.run("forget", "--dry-run", "--no-lock", "--json", *words).strip()

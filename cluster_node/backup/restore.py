@@ -1,4 +1,4 @@
-"""Restore a database to a moment in a separate directory. `restored_files.py` uses the result."""
+"""Restore a database into a separate directory, up to a point in time. `restored_files.py` uses the result."""
 
 import json
 import os
@@ -90,7 +90,7 @@ def position_writer(
 def describe(
     settings: Settings, database: Database, repository: Repository, request: Request
 ) -> tuple[dict[str, Any], Plan]:
-    """Return a description of the restore, and its plan. Raises RefusedError without enough disk space."""
+    """Return a description of the restore, and its plan. Raises RefusedError if disk space is too low."""
     fetch_for(settings, database, repository, request)
     backups, _ = repository.snapshots()
     if not any(request.get(key) for key in ("at", "gtid", "backup", "seat")):

@@ -20,7 +20,7 @@ UTC = "%Y-%m-%d %H:%M:%S"
 #   at: The time in UTC to restore to.
 #   gtid: The GTID position to restore to.
 #   backup: The id of the copy to restore.
-#   seat: Whether only one node is restored, and then replicates from the other nodes.
+#   seat: Whether only one node is restored. After the restore, it replicates from the other nodes.
 #   group: The UUID of the new Galera group.
 #   sequence: The GTID sequence number after which the new Galera group continues.
 Request = Mapping[str, Any]

@@ -21,7 +21,7 @@ ABOUT = "about.json"
 
 @dataclass(frozen=True)
 class UnpackedLogs:
-    """One unpacked backup of binary logs. `start` is the position at which they begin, in all GTID domains."""
+    """One unpacked backup of binary logs. `start` is the position at which the logs begin, in all domains."""
 
     backup: Backup
     folder: str
@@ -54,7 +54,7 @@ def unpack(repository: Repository, backup: Backup, command: Sequence[str]) -> in
             pass  # the process has exited; the reason is read from its stderr below
         errors = process.stderr.read().decode(errors="replace").strip()
         if process.wait() != 0:
-            stream.read_rest()  # an error of the repository is reported first
+            stream.read_rest()  # let restic finish, so that a repository error takes priority over this one
             raise RefusedError(f"{backup.id} cannot be unpacked: {errors[-300:]}")
         return stream.count
 

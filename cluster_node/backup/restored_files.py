@@ -15,7 +15,7 @@ from cluster_node.base.errors import RefusedError
 
 
 def directory_of(name: str) -> str:
-    """Return the directory for a restored database. It keeps the name that older versions of this program used."""
+    """Return the directory for a restored database. The suffix "-look" stays compatible with older versions."""
     return os.path.join(SCRATCH, f"{name}-look")
 
 
@@ -35,7 +35,7 @@ def serve(database: Database) -> None:
 
 
 def server_files(database: Database) -> list[str]:
-    """Return the names in the restored data directory that are sent to a database node."""
+    """Return the names of the restored files and directories to send to a database node."""
     names = os.listdir(data_directory(database["name"]))
     return sorted(name for name in names if not name.startswith(engine_of(database).not_restored))
 

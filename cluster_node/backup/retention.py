@@ -13,14 +13,14 @@ Backups = Sequence[Backup]
 def expendable(backups: Backups, database: str, full_ids: Collection[str], since: float) -> list[Backup]:
     """Return the backups that can be deleted.
 
-    The marks of histories are always kept. So are the last binary logs of the current history, because the next
-    download continues after them.
+    The marks of histories are always kept. The last binary logs of the current history are kept too, because the
+    next download continues after them.
 
     Args:
         full_ids: The ids of the full copies to keep.
-        since: A time in seconds since 1970. Every later moment must remain restorable. Each history that had not
-            ended by then therefore keeps its last full copy before that time (or else its first one), and all
-            later binary logs.
+        since: A time in seconds since 1970. Every later moment must remain restorable. So each history that had
+            not ended by `since` keeps its last full copy from before `since` (or else its first full copy), and
+            all later binary logs.
     """
     own = select(backups, database)
     histories = ["", *(each.id for each in select(own, database, RESTORED))]

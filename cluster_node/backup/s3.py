@@ -59,7 +59,7 @@ class Bucket:
             self.writable = True
 
     def request(self, method: str, name: str, body: bytes = b"") -> Answer:
-        """Send a request for an object. If no region is configured, retry with the one that the store names."""
+        """Send a request for an object. If no region is configured, retry with the region in the error."""
         answer = self.send(method, name, body)
         if answer.code == "AuthorizationHeaderMalformed" and answer.region and not self.s3["region"]:
             self.region = answer.region
@@ -86,10 +86,10 @@ class Bucket:
 
     @cached_property
     def tls_context(self) -> ssl.SSLContext:
-        """TLS settings that trust only the configured certificate authority, if there is one, as restic does.
+        """The TLS settings. As in restic, a configured certificate authority replaces those of the system.
 
-        Strict verification is turned off for that authority: Python 3.13 would reject a private authority without
-        a key usage extension, which restic accepts.
+        Strict verification is turned off for a configured authority. restic accepts a private authority that has
+        no key usage extension, but Python 3.13 would reject it.
         """
         context = ssl.create_default_context(cafile=self.s3["authority"] or None)
         if self.s3["authority"]:

@@ -66,7 +66,7 @@ def last_position(
 def last_numbered(
     database: Database, repository: Repository, logs: Sequence[Backup]
 ) -> tuple[str, int, int] | None:
-    """Return the GTID and seqno of the last transaction with a seqno, and how many of the logs reach up to it."""
+    """Return the GTID and seqno of the last transaction with a seqno, and how many logs it takes to reach it."""
     name = database["name"]
     with held(f"seat-{name}"), temporary_folder(f"{name}-seat") as folder:
         for count in range(len(logs), 0, -1):

@@ -20,7 +20,7 @@ class ProofError(RefusedError):
 
 
 def fetch_and_prove(settings: Settings, files: FileSet, repository: Repository) -> dict[str, Any]:
-    """Back up a file set. Test a snapshot of a service immediately, before the keys in it expire."""
+    """Back up a file set. If it is a snapshot of a service, test it at once, before the keys in it expire."""
     copied = file_sets.fetch(settings, files, repository)
     return {**copied, "proof": prove(settings, files, repository)} if file_sets.is_snapshot(files) else copied
 

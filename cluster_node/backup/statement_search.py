@@ -32,8 +32,8 @@ def find(_settings: Settings, database: Database, repository: Repository) -> dic
         since: The earliest time to search, in seconds since 1970.
 
     Besides `statements` and `request`, the result has the keys:
-        fetches: The number of backups of binary logs since that time.
-        from: That time, in UTC.
+        fetches: The number of backups of binary logs that were made after the time `since`.
+        from: The time `since`, in UTC.
         mute: The number of transactions that could not be searched because the log has no SQL text for them.
     """
     name = database["name"]
@@ -49,7 +49,7 @@ def find(_settings: Settings, database: Database, repository: Repository) -> dic
             matches = list(matching(repository, backup, database, pattern, folder))
             without_text += matches.count(None)
             for each in filter(None, reversed(matches)):
-                # A duplicate: only the earlier backup has the right position before it.
+                # If two backups have the transaction, keep the earlier one's entry: only its `before` is correct.
                 statements.pop(each.gtid, None)
                 statements[each.gtid] = each
             if len(statements) >= MOST:
@@ -74,7 +74,7 @@ def compiled(pattern: str) -> re.Pattern[str]:
 def matching(
     repository: Repository, backup: Backup, database: Database, pattern: re.Pattern[str], folder: str
 ) -> Iterator[Statement | None]:
-    """Yield the matching statements in one backup of binary logs, and None per transaction without SQL text."""
+    """Yield the matching statements in one backup of binary logs. Yield None for a transaction with no text."""
     engine, domain = engine_of(database), database["domain"]
     for logs in unpack_logs(repository, [backup], folder):
         process = subprocess.Popen(

@@ -36,7 +36,7 @@ class HashedReader:
 
 
 class OutputReader:
-    """Reads the output of a process in the background, so that the process never waits for it."""
+    """Reads the output of a process in the background, so that the process never blocks on a full pipe."""
 
     def __init__(self, process: "subprocess.Popen[bytes]", *, stdout: bool = True) -> None:
         streams = {"stderr": process.stderr, **({"stdout": process.stdout} if stdout else {})}

@@ -1,8 +1,8 @@
 """Send files of this node, and snapshots of its services, to backup nodes.
 
 GET /files?set=NAME returns a tar of the paths that the topology lists under that name, or of a new snapshot.
-If the tar is incomplete, the response ends without its final chunk, so the client notices. This program changes
-nothing and has no access to the repository.
+If the tar is incomplete, the response ends without its final chunk, so that the client can detect the failure.
+This program changes nothing and has no access to the repository.
 """
 
 import os
@@ -50,7 +50,7 @@ class FilesRequest(Request):
             self.send_tar(paths)
 
     def send_snapshot(self, program: str) -> None:
-        """Let the program of a service write a snapshot, and send it."""
+        """Run a service's snapshot program, and send the snapshot that it writes."""
         with TemporaryDirectory(dir=TEMPORARY) as folder:
             try:
                 snapshots.run(program, "write", folder)
@@ -89,7 +89,7 @@ class Tar:
         return iter(lambda: self.output.read(CHUNK), b"")
 
     def is_complete(self) -> bool:
-        """Return whether the tar has all files. Otherwise, log the reason."""
+        """Return whether the tar has all files. If it does not, log the reason."""
         paths = " ".join(self.paths)
         if (code := self.process.wait()) not in SUCCESS:
             print(f"tar of {paths} ended with code {code}", file=sys.stderr)

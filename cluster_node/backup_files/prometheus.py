@@ -1,9 +1,9 @@
 """Detect whether a Prometheus database was compacted while its files were copied.
 
-Copying a running database is otherwise safe: blocks never change, the write-ahead log and the chunks of the last
-hours only grow, and Prometheus repairs their truncated ends when it starts. But data that a compaction moves
-during the copy can be missing from the copy (Prometheus documentation, "Storage", and tsdb/docs/format in its
-source).
+Data that a compaction moves during the copy can be missing from the copy. Apart from that, copying a running
+database is safe. Blocks never change. The write-ahead log and the chunks of the last hours only grow, and
+Prometheus repairs their truncated ends when it starts (Prometheus documentation, "Storage", and tsdb/docs/format
+in its source).
 """
 
 import glob

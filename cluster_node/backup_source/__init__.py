@@ -1,1 +1,1 @@
-"""Copies of this node's database for backup nodes, and its replacement by a restored copy (role backup_source)."""
+"""Send copies of this node's database to backup nodes, and restore it from a copy (role backup_source)."""

@@ -30,7 +30,7 @@ def result(run: str) -> dict[str, Any]:
 
 
 def remove_leftovers(engine: Engine) -> None:
-    """Remove what interrupted copies left. If the server is down, try again later."""
+    """Remove the files that interrupted copies left behind. If the server is down, try again later."""
     try:
         engine.remove_leftovers()
     except pymysql.MySQLError as error:
@@ -41,7 +41,7 @@ def remove_leftovers(engine: Engine) -> None:
 
 
 def remove_leftovers_if_idle(engine: Engine) -> None:
-    """Remove what interrupted copies left. Skip that if a copy is running, because it cleans up itself."""
+    """Remove the leftovers of interrupted copies, unless a copy is running. That copy removes them at its end."""
     if COPYING.acquire(blocking=False):
         try:
             remove_leftovers(engine)
@@ -122,6 +122,6 @@ class Copy:
             return {"whole": False, "why": f"the position of the copy cannot be read: {error}"}
 
     def last_messages(self) -> str:
-        """Return the last lines of the process that made the copy."""
+        """Return the last log lines of the process that made the copy."""
         self.log.seek(0)
         return " / ".join(line.strip() for line in self.log.readlines()[-4:])

@@ -48,7 +48,7 @@ class Engine(ABC):
         """Return whether the server has changes after a position."""
 
     def knows_position(self, server: Server) -> bool:  # noqa: ARG002 - only MariaDB needs the server
-        """Return whether the binary logs name the position of the data, so that a copy gets the right one."""
+        """Return whether the binary logs record the data's position. If not, a copy would get a wrong position."""
         return True
 
     @abstractmethod

@@ -18,8 +18,9 @@ BACKUP = [
     "mariabackup", "--backup", "--skip-ssl", "--user=mysql", f"--socket={SOCKET}", "--stream=xbstream",
     "--parallel=1",
 ]  # fmt: skip
-# Whether the database has two sites. If a node of the site that follows gets a full copy of the data, its binary
-# log begins with the last write of its own site, although the data is newer.
+# Whether the database has two sites. If it does, the position in the binary log can be too old: after a node of
+# the replicating site gets a full copy of the data, its binary log begins with the last write of its own site,
+# although the data is newer.
 HAS_TWO_SITES = """SELECT COUNT(*) FROM information_schema.tables
     WHERE table_schema = 'mysql' AND table_name = 'cluster_site'"""
 FIRST_EVENTS = 500  # events to search for the first replicated change of a binary log
@@ -119,13 +120,13 @@ def in_domains_of(position: str, other: str) -> str:
 
 
 def first_transaction(server: Server, name: str, position: str) -> str:
-    """Return the first GTID in a binary log whose domain occurs in `position`, or "" if there is none."""
+    """Search one binary log for the first GTID whose domain occurs in `position`. Return "" if there is none."""
     events = server.rows(f"SHOW BINLOG EVENTS IN '{name}' LIMIT {FIRST_EVENTS}")
     gtids = (re.search(r"GTID (\d+-\d+-\d+)", row["Info"]) for row in events if row["Event_type"] == "Gtid")
     return next(filter(None, (in_domains_of(position, each[1]) for each in gtids if each)), "")
 
 
 def oldest_transaction(server: Server, position: str) -> str:
-    """Return the first GTID in all binary logs whose domain occurs in `position`, or "" if there is none."""
+    """Search all binary logs for the first GTID whose domain occurs in `position`. Return "" if there is none."""
     names = (row["Log_name"] for row in server.rows("SHOW BINARY LOGS"))
     return next(filter(None, (first_transaction(server, name, position) for name in names)), "")

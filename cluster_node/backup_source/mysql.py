@@ -23,8 +23,8 @@ class MySQL(Engine):
     """See the base class."""
 
     copier = "the copy"
-    # Replicas are read-only. A fenced primary is read-only too, so it counts as a replica here; it has all
-    # changes.
+    # Replicas are read-only. A fenced primary is read-only too, so it counts as a replica here. That does no
+    # harm, because it has all changes.
     is_primary = "SELECT @@GLOBAL.super_read_only = 0"
     position = history = mysql_clone.POSITION
     semi_sync = "rpl_semi_sync_source"
@@ -49,7 +49,7 @@ class MySQL(Engine):
         return subprocess.Popen(words, stdout=subprocess.PIPE, stderr=log, stdin=subprocess.DEVNULL, pipesize=PIPE)
 
     def remove_leftovers(self) -> None:
-        """See the base class. The server continues a copy when the process that requested it is killed."""
+        """See the base class. A clone keeps running after its client is killed, so abort it in the server."""
         if not os.path.exists(mysql_clone.FOLDER):
             return
         with connect(KILL_SECONDS) as server:

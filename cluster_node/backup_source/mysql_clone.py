@@ -73,7 +73,7 @@ def check_space(count: int, free: int) -> None:
 
 
 def clone(folder: str) -> None:
-    """Let the server make the copy, and write its description."""
+    """Ask the server to make the copy, then write the copy's description to `folder`."""
     with connect(COPY_SECONDS) as server, connect(60.0) as observer:
         start, errors = position(server), list[str]()
         work = threading.Thread(target=run_clone, args=(server, errors), daemon=True)

@@ -1,4 +1,4 @@
-"""The state of this node, by which backup nodes select the source of a copy."""
+"""The state of this node. Backup nodes use it to select the source of a copy."""
 
 import http.client
 import os

@@ -47,9 +47,9 @@ def table_statements(engine: Engine, server: Server) -> Iterator[tuple[str, str]
 def statement(engine: Engine, schema: str, table: str, columns: Iterable[tuple[str, str]]) -> str:
     """Return the query for a table's digest: the row count, and the XOR and the sum of a 60-bit hash per row.
 
-    Both are needed: XOR misses duplicate rows, and the sum misses exchanged ones. Each value is hashed separately,
-    because a concatenation longer than max_allowed_packet becomes NULL. `columns` has the name and type of each
-    column.
+    The XOR alone would miss a pair of identical rows. The sum alone would miss rows that were replaced by others
+    with the same total. Each value is hashed separately, because a concatenation longer than max_allowed_packet
+    becomes NULL. `columns` has the name and type of each column.
     """
     values = ", ".join(f"COALESCE({engine.hash.format(exact(*each))}, 'NULL')" for each in columns)
     hashed = engine.hash.format(f"CONCAT_WS('/', {values})")
@@ -68,6 +68,6 @@ def quoted(name: str) -> str:
 
 
 def digest(server: Server, sql: str) -> dict[str, Any]:
-    """Return the digest of a table, and its query, which a restore test repeats on the restored copy."""
+    """Return the digest of a table and the query for it. A restore test repeats the query on the restored copy."""
     count, xor, total = server.rows(sql)[0].values()
     return {"rows": int(count), "digest": f"{int(xor or 0):x}.{int(total or 0):x}", "statement": sql}

@@ -9,7 +9,7 @@ SHOWN = 300  # characters of the error output that are reported
 
 
 def run(*words: str, stdin: str = "") -> str:
-    """Return the standard output of a program that must succeed. Raise RefusedError with its last messages."""
+    """Run a program and return its standard output. If it fails, raise RefusedError with its last messages."""
     done = subprocess.run(words, input=stdin, capture_output=True, text=True, errors="replace", check=False)
     if done.returncode != 0:
         raise RefusedError(f"{words[0]} failed: {(done.stderr or done.stdout).strip()[-SHOWN:]}")

@@ -10,7 +10,7 @@ from typing import Any
 
 from cluster_node.base.errors import RefusedError
 
-# The time limits are long because a copy only gets the CPU time that the node's other services leave over.
+# The time limits are long because a copy only gets the CPU time that the node's other services do not use.
 ANSWER_SECONDS, STREAM_SECONDS, COPY_SECONDS = 30.0, 600.0, 6 * 3600.0
 CHUNK = 1 << 20
 BUSY, RETRY_SECONDS = 409, 3.0  # with this HTTP status, a node is busy sending a copy to another client

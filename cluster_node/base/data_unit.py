@@ -35,7 +35,7 @@ def wait_until_votes(unit: str, votes: Callable[[], bool], seconds: float, failu
     """Wait until this node is a voting member of a group that has a quorum.
 
     Args:
-        votes: A function that returns whether that is the case.
+        votes: A function that returns whether this node is such a member.
         seconds: The time limit.
         failure: The error message for a timeout. The last lines of the unit's log are appended.
 

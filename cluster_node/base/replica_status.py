@@ -31,5 +31,5 @@ class ReplicaStatus:
 
     @property
     def error(self) -> str:
-        """The last error of either thread; empty without one."""
+        """The last error of either thread, or "" if there is none."""
         return self.io_error or self.sql_error or ""

@@ -1,3 +1,3 @@
 """A file that keeps a database server from replicating after its start."""
 
-NO_REPLICATION = "/run/cluster-follows-nobody"  # role replication does not start replication while it exists
+NO_REPLICATION = "/run/cluster-follows-nobody"  # while this file exists, role replication starts no replication

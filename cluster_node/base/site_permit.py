@@ -1,4 +1,7 @@
-"""The file with which role sites tells the health check for how long this node may serve clients."""
+"""The permit file, which says until when this node may serve clients.
+
+The role `sites` writes the file, and the health check reads it.
+"""
 
 import json
 import os
@@ -17,7 +20,7 @@ def clock() -> float:
 
 
 def write_permit(writes: float | None, reads: float | None) -> None:
-    """Store until when, by `clock`, the node may serve writes and reads. None means without a limit."""
+    """Store until when, by `clock`, the node may serve writes and reads. None means no limit."""
     write_atomically(PERMIT, json.dumps({"/write": writes, "/read": reads}), durable=False)
 
 
@@ -28,7 +31,7 @@ def remove_permit() -> None:
 
 
 def is_permitted(path: str) -> bool:
-    """Return whether the node may serve "/write" or "/read" now. It may if its database has only one site."""
+    """Return whether the node may serve "/write" or "/read" now. Always true for a single-site database."""
     try:
         until = read_json(PERMIT).get(path)
     except FileNotFoundError:

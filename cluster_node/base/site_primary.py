@@ -1,6 +1,6 @@
 """How the primary of a site and cluster-sites.service work together, if a database has two sites.
 
-`cluster` or the group chooses the primary of each site, but only that service lets it take writes.
+`cluster` or the group chooses the primary of each site, but only cluster-sites.service makes a primary writable.
 """
 
 import os
@@ -26,26 +26,26 @@ def has_resigned() -> bool:
 
 
 def resign() -> None:
-    """Keep the service from making this server writable, and from starting replication on it."""
+    """Forbid cluster-sites.service to make this server writable or to start replication on it."""
     with held(LOCK):
         Path(RESIGNED).touch()
 
 
 def take_office() -> None:
-    """Let the service make this server writable again, and start replication on it."""
+    """Allow cluster-sites.service again to make this server writable and to start replication on it."""
     with suppress(FileNotFoundError):
         os.unlink(RESIGNED)
 
 
 @contextmanager
 def in_office() -> Iterator[bool]:
-    """Yield whether this primary has not resigned. It cannot resign until the block ends."""
+    """Yield True unless this primary has resigned. It cannot resign until the block ends."""
     with held(LOCK):
         yield not has_resigned()
 
 
 def hurry() -> None:
-    """Let the service check this server at once, if it is installed."""
+    """Ask cluster-sites.service to check this server now. Do nothing if the service is not installed."""
     with suppress(FileNotFoundError):
         Path(HURRY).touch()
 

@@ -9,7 +9,7 @@ PROGRAMS = "/usr/local/lib/cluster"
 
 
 def run(program: str, *words: str) -> str:
-    """Run a step of a snapshot program, named by its module, and return the output. Raises RefusedError."""
+    """Run a step of a snapshot program and return the output. `program` is a module name. Raises RefusedError."""
     path = f"{PROGRAMS}/{program.replace('.', '-')}"
     done = subprocess.run([sys.executable, "-IB", path, *words], capture_output=True, text=True, check=False)
     if done.returncode != 0:

@@ -1,7 +1,7 @@
 """Delay the packets of a netfilter queue. Arguments: the number of the queue, and the delay in milliseconds.
 
-The packets stay in the kernel, and keep their order. Unlike netem, this needs no queueing discipline, which the
-kernels of small virtual machines often lack.
+The packets stay in the kernel, and keep their order. This program is used instead of netem, because the kernels of
+small virtual machines often lack the queueing discipline that netem needs.
 """
 
 import sys

@@ -23,7 +23,7 @@ ATTRIBUTE = struct.Struct("=HH")  # length, type
 MAX_PACKETS = 65536  # the kernel drops packets that arrive at a full queue
 BUFFER_BYTES = 16 * 1024 * 1024  # buffers the kernel's packet notifications while the program is not scheduled
 NOTICE_BYTES = 512
-NOTICES_AT_ONCE = 256  # limits the time for reading, during which no packet is accepted
+NOTICES_AT_ONCE = 256  # keeps each read short, because no packet is accepted while notices are read
 
 
 def attribute(kind: int, value: bytes) -> bytes:
@@ -38,7 +38,7 @@ def message(kind: int, queue: int, attributes: bytes, flags: int = 0) -> bytes:
 
 
 def bind_request(queue: int) -> bytes:
-    """Return the request for notices of a queue's packets, without their content."""
+    """Return the request that subscribes to a queue. The kernel then announces each packet, but omits its data."""
     attributes = (
         attribute(CFG_CMD, struct.pack("!BxH", CMD_BIND, socket.AF_UNSPEC)),
         attribute(CFG_PARAMS, struct.pack("!IB", 0, COPY_META)),

@@ -2,7 +2,7 @@
 
 Without free space, a server blocks in the middle of a commit. In Galera, that blocks all nodes, because they apply
 writes in the same order. A MySQL group keeps the blocked server as its primary. In both cases, the other nodes
-continue once the server is stopped. This program is only for modes in which those nodes elect a new primary.
+continue once the server is stopped. This program is only for modes in which the nodes elect a new primary.
 
 Usage: room ENGINE/MODE MARK
 
@@ -49,7 +49,7 @@ def galera(cursor: Any) -> Progress:
 def group_replication(cursor: Any) -> Progress:
     """Return the progress of a member of a MySQL group (MySQL's manual, "General Thread States").
 
-    These statements need no temporary table, which would need free space.
+    These statements work on a full disk, because they create no temporary table.
     """
     cursor.execute("SELECT @@gtid_executed")
     (position,) = cursor.fetchone()
@@ -110,7 +110,7 @@ def connect() -> Any:
 
 
 def free_bytes() -> int:
-    """Return the free space for the data; 0 if the directory is missing, since the server cannot start either."""
+    """Return the free space for the data. A missing directory counts as 0: the server cannot start without it."""
     try:
         disk = os.statvfs(DATA)
     except FileNotFoundError:

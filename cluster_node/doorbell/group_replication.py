@@ -7,7 +7,7 @@ from cluster_node.mysql.group import OFFLINE, ONLINE, PRIMARY, UNREACHABLE, has_
 
 MEMBERS = """SELECT member_id = @@server_uuid, member_state, member_role
     FROM performance_schema.replication_group_members"""
-# The query uses read_only, because applications cannot write then either, even if super_read_only is off.
+# The query uses read_only and not super_read_only, because read_only alone keeps applications from writing.
 # The third column is the lag: the age of the oldest transaction being applied, measured from its original commit.
 SELF = """SELECT @@read_only, @@offline_mode, (SELECT COALESCE(MAX(GREATEST(0, TIMESTAMPDIFF(MICROSECOND,
     applying_transaction_original_commit_timestamp, NOW(6)))), 0) / 1000000
@@ -41,7 +41,7 @@ class GroupReplication(Mode):
         return online(state) and state["member_role"] == PRIMARY and state["super_read_only"] == "0"
 
     def accepts_reads(self, state: State, max_lag: float) -> bool:
-        # A primary may still report the last transaction that it applied before its election.
+        # Ignore the lag of a primary: it can still report the last transaction from before its election.
         lag = 0.0 if state["member_role"] == PRIMARY else float(state["lag_seconds"])
         return online(state) and lag <= max_lag
 

@@ -1,8 +1,8 @@
 """The health check of a database node (`doorbell`), which load balancers request over HTTP every second.
 
 /write answers 200 if the server accepts writes, according to its own view of its role. /read answers 200 if its
-data is not older than the limit. All other answers are 503. In a database with two sites, role sites must
-also permit it.
+data is not older than the limit. All other answers are 503. In a database with two sites, an answer of 200 also
+needs the permit from the role `sites`.
 
 Usage: doorbell ENGINE/MODE ADDRESS PORT MAX_LAG_SECONDS
 """

@@ -20,11 +20,11 @@ WRITERS = 4
 PAUSE, BACK_OFF, SECONDS = 0.05, 0.1, 1.0
 CHECK_SECONDS = 20.0  # how long the final check for lost keys waits for a primary
 AT_ONCE = 500  # number of keys per command
-EXPIRY_SECONDS = 900  # nothing is left of a drill after this time
+EXPIRY_SECONDS = 900  # the keys of a drill expire after this time
 
 
 class EndedError(Exception):
-    """A connection ended during a write, which was already reported."""
+    """A connection ended during a write. The result of the write was already reported."""
 
 
 def key(number: int, run: str) -> str:
@@ -131,7 +131,7 @@ class CacheWriters:
         try:
             connection.call("SET", key(number, self.run), "written", "EX", cache.get("expiry", EXPIRY_SECONDS))
             confirmed = not replicas or connection.call("WAIT", replicas, int(SECONDS * 500)) >= replicas
-        except OSError as error:  # does not catch AnswerError, after which the key was certainly not written
+        except OSError as error:  # not AnswerError: that one means that the key was certainly not written
             self.report(cache["name"], UNKNOWN, number, str(error))
             raise EndedError from error
         if confirmed:

@@ -56,8 +56,8 @@ def connect(
         pymysql.MySQLError: The connection or the login failed.
         ValueError, OSError: Something failed before the connection was attempted.
     """
-    # mysql_native_password works, and caching_sha2_password works with TLS. Without TLS, it would need the package
-    # cryptography. MariaDB's ed25519 would need PyNaCl, which is not a dependency.
+    # mysql_native_password works, and caching_sha2_password works with TLS. Without TLS, caching_sha2_password
+    # would need the package cryptography. MariaDB's ed25519 would need PyNaCl, which is not a dependency.
     return pymysql.connect(
         host=address,
         port=port,
@@ -74,7 +74,7 @@ def connect(
 
 
 def trusting(ca: Path | None) -> ssl.SSLContext | None:
-    """Return a TLS context that trusts one authority (PEM file), or None without a file."""
+    """Return a TLS context that trusts the authority in the PEM file `ca`, or None if `ca` is None."""
     return ssl.create_default_context(cafile=str(ca)) if ca else None
 
 
@@ -149,7 +149,7 @@ def attempt(
 ) -> Outcome:
     """Insert one row, and connect first if necessary. Every error is returned as an outcome.
 
-    A failure closes the connection, so that the next one may reach another node.
+    A failure closes the connection, so that the next attempt reconnects and can reach another node.
     """
     if connection is None:
         try:

@@ -20,7 +20,7 @@ from cluster_node.drill import packets
 
 NETEM = "netem"
 JITTER = 0.25  # the delay varies by this share
-DETOUR = "drill-late"  # the start of the names of the virtual interfaces
+DETOUR = "drill-late"  # name prefix of the virtual interfaces
 MARK = 0x40000000
 ETH_P_ALL, SOL_PACKET, PACKET_VNET_HDR, SO_RCVBUFFORCE = 3, 263, 15, 33  # see packet(7) and socket(7)
 LARGEST, BUFFER = 1 << 17, 16 << 20  # maximum size in bytes of an unsegmented packet, and of all unread packets
@@ -35,7 +35,7 @@ DIVERT = """table netdev {table} {{
 
 
 def begin(request: Mapping[str, Any]) -> None:
-    """Delay all packets that the node sends by request["milliseconds"].
+    """Delay all outgoing packets of the node by request["milliseconds"].
 
     Raises RefusedError if the kernel has neither netem nor the egress hook of Linux 5.16.
     """
@@ -68,7 +68,7 @@ def packet_socket(link: str, protocol: int) -> socket.socket:
     found = socket.socket(socket.AF_PACKET, socket.SOCK_RAW, 0)
     found.setsockopt(SOL_PACKET, PACKET_VNET_HDR, 1)  # preserves pending checksum and segmentation offloads
     found.setsockopt(socket.SOL_SOCKET, socket.SO_MARK, MARK)
-    with suppress(PermissionError):  # in a container that lacks this capability, a burst of packets can be lost
+    with suppress(PermissionError):  # without CAP_NET_ADMIN on the host, the buffer stays small and can overflow
         found.setsockopt(socket.SOL_SOCKET, SO_RCVBUFFORCE, BUFFER)
     found.bind((link, protocol))
     return found

@@ -18,7 +18,7 @@ SMALLEST = 4096
 def fill(request: Mapping[str, Any]) -> "IO[bytes]":
     """Fill the disk that holds the directory request["path"], and return the filler file, which must stay open.
 
-    In a lab, raises RefusedError unless it is a tmpfs: all other disks belong to the host of the containers.
+    In a lab, raises RefusedError unless the disk is a tmpfs: all other disks belong to the host of the containers.
     """
     if request["lab"] and run("stat", "--file-system", "--format=%T", request["path"]).strip() != "tmpfs":
         raise RefusedError(f"{request['path']} is on the disk of the machine that runs the lab")

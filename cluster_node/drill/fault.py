@@ -61,7 +61,7 @@ def interrupt(request: Request) -> None:
 
 
 def resume(request: Request) -> None:
-    """Resume frozen processes. Each unit is signalled separately, because that fails for one that has ended."""
+    """Resume frozen processes. Signal each unit separately, because signalling a stopped unit fails."""
     for unit in request["units"]:
         systemctl("kill", "--signal=CONT", unit)
 

@@ -1,4 +1,4 @@
-"""The fault "wrong file content". Substitute files are mounted over the real ones, which never change."""
+"""The fault "wrong file content". Substitute files are mounted over the real ones, so those stay unchanged."""
 
 import os
 from collections.abc import Mapping
@@ -24,7 +24,7 @@ def replace(request: Mapping[str, Any]) -> None:
         os.chown(draft, owner.st_uid, owner.st_gid)
         os.chmod(draft, owner.st_mode & 0o777)
         run("mount", "--bind", draft, path)
-    output(*request["then"], seconds=30)  # it may fail, because the service refuses the file
+    output(*request["then"], seconds=30)  # ignore a failure, because the service can reject the substitute
 
 
 def put_back(request: Mapping[str, Any]) -> None:

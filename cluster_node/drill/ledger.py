@@ -114,7 +114,7 @@ class Ledger:
     def stop(self) -> None:
         """End the writers after their current rows. A second call does nothing.
 
-        Raises RuntimeError if a writer does not end in time or has failed, because its records are incomplete.
+        Raises RuntimeError if a writer does not end in time or has failed. Its records are then incomplete.
         """
         self._over.set()
         deadline = time.monotonic() + JOIN_SECONDS

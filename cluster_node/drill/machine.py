@@ -1,4 +1,4 @@
-"""Machine faults: power loss and a wrong clock. They are refused in containers, whose host would be affected."""
+"""Machine faults: power loss and a wrong clock. Both are refused in a container: they would hit its host."""
 
 import os
 import subprocess

@@ -20,7 +20,7 @@ ARP = """table arp {table} {{
   arp saddr ip != {own} drop
  }}
 }}"""
-# keepalived announces its addresses through a raw socket, which the table above does not see.
+# This table drops keepalived's ARP announcements. They use a raw socket, so the table above does not see them.
 ANNOUNCEMENTS = """table netdev {table} {{
  chain output {{
   type filter hook egress devices = {{ {links} }} priority 0;
@@ -91,7 +91,7 @@ def family(address: str) -> str:
 
 
 def remove_tables(_request: Mapping[str, Any]) -> None:
-    """Remove those nftables tables of the fault that exist. Raises RefusedError if one cannot be removed."""
+    """Remove the fault's nftables tables, if they exist. Raises RefusedError if one cannot be removed."""
     known = output("nft", "list", "tables").splitlines()
     for kind in ("inet", "arp", "netdev"):
         if f"table {kind} {TABLE}" in known:

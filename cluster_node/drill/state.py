@@ -1,4 +1,4 @@
-"""Print each change of this node's virtual IPs, of the servers that it uses, and of whether it accepts writes.
+"""Print this node's state whenever it changes: virtual IPs, healthy backend servers, and whether it is writable.
 
 The program ends when standard input closes. Its first argument is a JSON object with the keys:
     addresses: The virtual IPs to watch.
@@ -58,7 +58,7 @@ def accepts_writes(url: str) -> bool:
 
 
 def state(request: Mapping[str, Any]) -> "dict[str, Any]":
-    """Return what this node does now."""
+    """Return the current state of this node, limited to the parts that the request asks for."""
     found: dict[str, Any] = {}
     if request["addresses"]:
         found["holds"] = held(request["addresses"])

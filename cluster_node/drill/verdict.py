@@ -1,4 +1,4 @@
-"""Comparison of the answers that clients got with the rows on the nodes of a database. Pure functions."""
+"""Pure functions that compare the rows on the nodes of a database with the answers that the clients got."""
 
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping
@@ -126,7 +126,7 @@ def repeated(rows: Iterable[Row]) -> list[int]:
 
 
 def disorder(acknowledged: set[int], rows_by_node: Rows) -> Iterator[str]:
-    """Yield a message for each row with a higher id but no higher sequence than its writer's previous row."""
+    """Yield a message wherever a writer's sequence numbers do not increase along with the ids of its rows."""
     for node, rows in rows_by_node.items():
         last: dict[int, Row] = {}
         for row in sorted({row for row in rows if row.number in acknowledged}):
@@ -152,7 +152,8 @@ def disagreements(rows_by_node: Rows) -> Iterator[str]:
 def longest_gap(records: Iterable[Record], ended: float | None = None) -> float:
     """Return the longest time without an acknowledgement from any writer, in seconds.
 
-    The time counts from the first acknowledgement, or from the first record if there is none, to the end.
+    The measured period runs from the first acknowledgement to the end of the run. If nothing was acknowledged, it
+    starts at the first record.
     """
     records = list(records)
     if not records:

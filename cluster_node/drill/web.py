@@ -51,7 +51,7 @@ class WebClients:
         trust, waiting = context(client), set()
         while True:
             task = asyncio.create_task(self._try(client, trust))
-            waiting.add(task)  # the loop itself keeps no reference
+            waiting.add(task)  # keeps the task alive; the event loop has only a weak reference
             task.add_done_callback(waiting.discard)
             await asyncio.sleep(client.get("every", EVERY))
 

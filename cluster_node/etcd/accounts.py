@@ -48,7 +48,7 @@ def changes(cluster: Client, wanted: Sequence[Account]) -> Iterator[Change]:
 
 
 def root_changes(cluster: Client, users: set[str], roles: set[str]) -> Iterator[Change]:
-    """Yield the changes that enable authentication. etcd first needs an account with the name `root`."""
+    """Yield the changes that enable authentication. Before that, etcd needs an account named `root`."""
     fields = {"name": ROOT, "password": cluster.settings["password"]}
     yield f"set the password of {ROOT}", f"auth/user/{'changepw' if ROOT in users else 'add'}", fields
     if ROOT not in roles:

@@ -113,5 +113,5 @@ def encoded(text: str) -> str:
 
 
 def end_of(prefix: str) -> str:
-    """Return the first key after all keys with a prefix (etcd's documentation, "API reference", range_end)."""
+    """Return the first key after all keys with this prefix (etcd's documentation, "API reference", range_end)."""
     return prefix[:-1] + chr(ord(prefix[-1]) + 1)

@@ -22,7 +22,7 @@ def count(server: Client) -> int:
 
 
 def digest(server: Client, at: int) -> tuple[int, str]:
-    """Return the number of keys at a revision, and a digest of them, which later changes do not affect."""
+    """Return the number of keys and their digest at the revision `at`. Later changes affect neither."""
     total, found, start = 0, hashlib.sha256(), encoded(FIRST)
     while True:
         answer = server.call(

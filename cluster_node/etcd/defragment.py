@@ -1,4 +1,4 @@
-"""Return free space in the data files of all members to the file system (etcd's documentation, "Maintenance").
+"""Shrink the data files of all members by releasing their unused space (etcd's documentation, "Maintenance").
 
 A member answers no clients while it is defragmented. The leader therefore defragments one member after the other,
 and itself last.

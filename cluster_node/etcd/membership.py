@@ -130,7 +130,7 @@ def former_members(cluster: Client) -> list[Member]:
 def remove_one(settings: Mapping[str, Any], unwanted: Sequence[Member]) -> str:
     """Remove one of the unwanted members, and return its name, or "" if there are none.
 
-    They are tried in turn: while some members are down, etcd may refuse to remove a running one.
+    The unwanted members are tried in turn: while some members are down, etcd can refuse to remove a running one.
     """
     if not unwanted:
         return ""

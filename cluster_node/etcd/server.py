@@ -13,13 +13,14 @@ from cluster_node.etcd.client import PEER_PORT, Client
 UNIT, DEFRAGMENT = "etcd", "cluster-etcd-defragment.timer"
 FOLDER = Path("/var/lib/cluster-etcd")
 DATA = FOLDER / "data"
-# While this file exists, the cluster has never been complete. It then has no accounts, and no application has used
-# it.
+# This file exists until a new cluster has started for the first time. Until then, the cluster has no accounts, and
+# no application has used it.
 INCOMPLETE = FOLDER / "incomplete"
-# The unit starts only with data, or with this file. Otherwise, a node without data would start a new cluster.
+# The unit starts only if data or this file exists. That keeps a node without data from starting a new cluster.
 FIRST_START = Path("/run/cluster/etcd.env")
 START_SECONDS, DEFRAGMENT_SECONDS = 60.0, 600.0
-ATTEMPT_SECONDS = 2.0  # a request sent without a majority stays blocked even after the majority is back
+# Attempts are short, because a request sent without a majority stays blocked even after the majority is back.
+ATTEMPT_SECONDS = 2.0
 
 
 def has_data() -> bool:
@@ -36,7 +37,7 @@ def start_first(settings: Mapping[str, Any], members: Mapping[str, str], state: 
     """Start the server without data.
 
     A member that joins has no space quota at first. It replays old writes whose space the other members have
-    already freed, and a member that reached its quota would stop writes in the whole cluster.
+    already freed, so it could reach the quota. That would stop writes in the whole cluster.
 
     Args:
         members: The peer URL of each member, by name.

@@ -12,7 +12,7 @@ MB = 1_000_000
 def status() -> dict[str, Any]:
     """Return whether this member leads, follows or has no majority, the size of its data, and whether it is full.
 
-    If one member is full, the cluster refuses writes until it is defragmented.
+    If one member is full, the cluster refuses writes until that member is defragmented.
     """
     settings = read_json(SETTINGS)
     here = Client(settings, settings["node"])
@@ -32,6 +32,6 @@ def healthy() -> None:
 
 
 def leads() -> None:
-    """Raise RefusedError unless this member is the leader. A rolling restart uses this to take the leader last."""
+    """Raise RefusedError unless this member is the leader. A rolling restart uses this to restart it last."""
     if status()["state"] != "leader":
         raise RefusedError("this member is not the leader")

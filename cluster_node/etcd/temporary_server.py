@@ -73,10 +73,10 @@ class TemporaryServer:
         stop(self.process, STOP_SECONDS)
 
     def log_in(self, client: Client) -> None:
-        """Log in as root without its password, with a token that is signed with the key of this server.
+        """Log in as root with a token that is signed with the key of this server, so no password is needed.
 
         The token must name the current auth revision (the number of changes to accounts). No request returns that
-        number, so each one is tried in turn.
+        number, so the numbers 1, 2, 3, ... are tried in turn.
         """
         for changes in range(1, MOST_CHANGES):
             client.token = signed_token(self.key, changes)

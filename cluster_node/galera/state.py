@@ -27,7 +27,7 @@ CLIENT = ("mariadb", "--no-defaults", "--skip-ssl", "--connect-timeout=3", "-BNe
 QUERY = "SHOW STATUS LIKE 'wsrep%'; SHOW VARIABLES LIKE 'wsrep_on'"
 UNAVAILABLE = re.compile(r"ERROR (2002|2006|2013) ")  # the server is starting, or waits for its group
 # Recovering the position can take longer than the user's command waits. The recovering server then keeps running,
-# with its files locked. It inherits the lock of `flock`, so the next command waits until it has exited.
+# with its files locked. It inherits the lock of `flock`, so the next command waits until that server has exited.
 RECOVER = (
     "flock", "/run/cluster-galera-position.lock",
     "mariadbd", "--user=mysql", "--wsrep-recover", "--disable-log-error", "--skip-networking",
@@ -89,5 +89,5 @@ def stored_position() -> tuple[str, int]:
 
 
 def run(*words: str) -> subprocess.CompletedProcess[str]:
-    """Run a command, which may fail, and return its exit code and output."""
+    """Run a command, and return its exit code and output. A failure raises no exception."""
     return subprocess.run(words, capture_output=True, text=True, errors="replace", check=False)

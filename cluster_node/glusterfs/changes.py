@@ -11,7 +11,7 @@ REPLACE = "replace-brick"
 
 
 def changes(settings: Settings, pool: Collection[str], volumes: Mapping[str, Volume]) -> Iterator[Change]:
-    """Yield the changes that are possible now; more may follow them. `pool` has the current members' addresses."""
+    """Yield the changes that are possible now. Making them can enable more. `pool` has the members' addresses."""
     for address in settings.peers:
         if address not in pool:
             yield f"add {address} to the pool", ("peer", "probe", address)

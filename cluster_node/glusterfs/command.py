@@ -6,8 +6,8 @@ from xml.etree import ElementTree
 
 from cluster_node.base.errors import RefusedError
 
-# Parts of error messages that are worth a retry. They occur while another command runs, or shortly after a node
-# has joined the pool.
+# A command is retried if its error message contains one of these texts. Such errors occur while another command
+# runs, or shortly after a node has joined the pool.
 LATER = ("Another transaction", "Locking failed", "Peer in Cluster", "not connected")
 WAIT_SECONDS = 60
 

@@ -37,7 +37,7 @@ def prepare(settings: Settings) -> None:
 
 
 def is_former(settings: Settings, share: Share) -> bool:
-    """Return whether another node has taken over the copy of this one.
+    """Return whether this node's copy of the share has moved to another node.
 
     Another node is asked, because this node's own view of the volume may be outdated.
     """
@@ -56,7 +56,7 @@ def mount_points(path: str = "/etc/fstab") -> Iterator[str]:
 
 
 def restore(settings: Settings) -> None:
-    """Let GlusterFS refill this node's lost bricks from the other nodes. Print a line for each."""
+    """Make GlusterFS refill this node's lost bricks from the other nodes. Print a line for each."""
     for share in settings.own_shares:
         if is_lost(share):
             refill(settings, share)
@@ -77,7 +77,7 @@ def is_lost(share: Share) -> bool:
 
 
 def refill(settings: Settings, share: Share) -> None:
-    """Let GlusterFS copy all files of a share to this node."""
+    """Make GlusterFS copy all files of a share to this node."""
     os.makedirs(share.brick, exist_ok=True)
     wait_for_files(settings, share)
     try:

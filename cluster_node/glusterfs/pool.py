@@ -42,10 +42,10 @@ def answers(address: str) -> bool:
 
 
 def rejoin(settings: Settings) -> None:
-    """Let this node rejoin the pool after it lost its disk. Call this before GlusterFS starts.
+    """Make this node rejoin the pool after the loss of its disk. Call this before GlusterFS starts.
 
-    It gets its former ID and the member list, and learns the rest from the members (documentation of GlusterFS,
-    "Replacing a Host Machine with the Same Hostname").
+    The node gets its former ID and the member list, and learns the rest from the members (documentation of
+    GlusterFS, "Replacing a Host Machine with the Same Hostname").
     """
     if os.path.exists(f"{FOLDER}/glusterd.info"):
         return

@@ -27,7 +27,7 @@ class Share:
 
     @property
     def brick(self) -> str:
-        """Return the brick's directory. It is below `folder`, so that it is missing if the disk is not mounted."""
+        """Return the brick's directory. As a subdirectory of `folder`, it is missing if the disk is unmounted."""
         return f"{self.folder}/brick"
 
     @property

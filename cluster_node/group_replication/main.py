@@ -4,8 +4,8 @@ Usage: group-member AUTHORITY ADDRESS...
 
 AUTHORITY is the file of the certificate authority, and the addresses are those of all members.
 
-A server that is not in its group joins it if another member is in a working group. The program never starts a
-group that could have other members. It starts the group again only if its own server was the only member.
+If the server is outside its group and another member reports that the group works, the server joins. The program
+never starts a group that could have other members. It restarts the group only if this server was its only member.
 """
 
 import subprocess
@@ -51,7 +51,7 @@ def main() -> None:
 
 
 def check(addresses: Sequence[str], authority: str, commits: StuckCommits) -> str:
-    """Check the server once, and let it leave or join the group if necessary. Return what was done, or ""."""
+    """Check the server once, and make it leave or join the group if necessary. Return what was done, or ""."""
     with connect() as server:
         group = members(server)
         state = own_state(group)

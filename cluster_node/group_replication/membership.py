@@ -1,4 +1,4 @@
-"""Let this node's server join or leave its group."""
+"""Make this node's server join or leave its group."""
 
 from collections.abc import Sequence
 
@@ -40,7 +40,7 @@ def join(state: str) -> str:
 
 
 def leave(alone: bool, addresses: Sequence[str], account: Account, authority: str) -> str:
-    """Leave the group, and start it again if this server was the only member. Return what was done."""
+    """Leave the group. If this server was the only member, restart the group. Return what was done."""
     try:
         with connect(LEAVE_SECONDS) as server:
             server.execute("STOP GROUP_REPLICATION")
@@ -55,7 +55,7 @@ def leave(alone: bool, addresses: Sequence[str], account: Account, authority: st
 def start_group() -> None:
     """Start the group with this server as its only member. Clients are refused until the group is up.
 
-    Otherwise, their commits could get stuck during the group's first view change (see stuck_commits.py).
+    If clients were allowed in, their commits could get stuck in the group's first view change (stuck_commits.py).
     """
     with connect(JOIN_SECONDS) as server:
         server.execute("SET GLOBAL offline_mode = ON")

@@ -104,7 +104,7 @@ def overridden(own_file: str) -> set[str]:
 
 
 def adapted(settings: Settings) -> dict[str, Any]:
-    """Return the settings. If several interfaces have addresses, reverse path filtering is made loose."""
+    """Return the settings, with rp_filter changed from strict to loose if several interfaces have addresses."""
     lines = output("ip", "-o", "-4", "address", "show", "scope", "global").splitlines()
     several = len({line.split()[1] for line in lines}) > 1
     return {
@@ -114,7 +114,7 @@ def adapted(settings: Settings) -> dict[str, Any]:
 
 
 def settable(settings: Settings) -> dict[str, Any]:
-    """Return the settings that exist and are writable. In a container, only network settings are."""
+    """Return the settings that exist and are writable. In a container, those are only the network settings."""
     return {key: value for key, value in adapted(settings).items() if can_write(paths_of(key))}
 
 
@@ -158,7 +158,7 @@ def merged_login_defs(text: str, wanted: Mapping[str, str]) -> str:
 
 
 def merged_su(text: str) -> str:
-    """Return the text of /etc/pam.d/su that permits su only for root and the group sudo."""
+    """Return the text of /etc/pam.d/su, changed so that only root and the group sudo can use su."""
     rule = f"{SU_WHEEL} use_uid group=sudo"
     if rule in text:
         return text

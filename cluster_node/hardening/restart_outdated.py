@@ -5,7 +5,7 @@
 
 Until the restart, such a service keeps the vulnerabilities of the old version. Packages restart only their own
 units. Some services cannot be restarted while the system runs: D-Bus, logins, systemd, networks and containers.
-They are printed, and need a reboot. The exit code is 1 if a restart failed.
+The program lists these as needing a reboot. The exit code is 1 if a restart failed.
 """
 
 import os
@@ -17,10 +17,10 @@ REPLACED = re.compile(r" /(?:usr/)?(?:lib\S*\.so\S*|s?bin/\S+) \(deleted\)$", re
 UNIT = re.compile(r"/([^/]+\.service)$")
 NEVER_RESTARTED = re.compile(
     r"dbus|systemd-logind|user@|getty@|apt-daily"
-    # Networks: their restart takes interfaces and tunnels down.
+    # Networks: restarting these services takes interfaces and tunnels down.
     r"|ifup@|networking\.|systemd-networkd\.|NetworkManager|ModemManager|wpa_supplicant|dhcpcd|dhclient|connman|pppd"
     r"|wg-quick@|openvpn|strongswan|ipsec|tinc|tailscaled|openvswitch|ovs-|ovsdb-|bird|frr"
-    # Containers and virtual machines: their restart may stop what runs in them.
+    # Containers and virtual machines: restarting these services can stop the guests.
     r"|docker|containerd|podman|crio|k3s|rke2|lxc|lxd|incus|libvirt|virt|xendomains|systemd-nspawn@"
 )
 

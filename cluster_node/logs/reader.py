@@ -27,7 +27,7 @@ STORED = {"logs": Path("/var/log/cluster/logs"), "security": Path("/var/log/clus
 UNIT = "cluster-log-receiver"  # also the name of the account that it runs as
 INITIAL_RECORDS = 20  # records that --follow prints at the start; journalctl prints 10
 INTERVAL = 0.5  # seconds between two reads with --follow
-CLOCK_DIFFERENCE = 60  # tolerance in seconds for a node's clock that is ahead, when old files are skipped
+CLOCK_DIFFERENCE = 60  # seconds by which a node's clock can be ahead; a margin for skipping old files
 
 
 def main() -> int:
@@ -92,7 +92,7 @@ def timestamp(moment: float) -> str:
 
 
 def service_name(unit: str) -> str:
-    """Return the name of a unit as in the names of the stored files."""
+    """Convert a unit name to the service name that the names of the stored files use."""
     return unit.removesuffix(".service").split("@")[0]
 
 
@@ -161,7 +161,7 @@ def lines(path: Path) -> Iterator[str]:
 
 
 def unique(unsorted: list[str]) -> list[str]:
-    """Return the records sorted by time. Nodes may have sent a record twice."""
+    """Return the records sorted by time. Remove duplicates, because a node can send a record twice."""
     return [line for line, _ in groupby(sorted(unsorted))]
 
 

@@ -5,9 +5,9 @@ rsyslog writes and reads. Killing rsyslog 8.2302 can cause three problems:
 
 - The index may point to a file that was already sent and removed. rsyslog would then discard the whole queue.
 - After the write position, there may be bytes of a record that is not in the queue yet. rsyslog reads that record
-  from the journal again and overwrites those bytes. If some of them remain after the new record, rsyslog would
-  take them for a record, and lose the next one.
-- Only rsyslog's memory knew which of the last sent records were not acknowledged. They must be sent again.
+  from the journal again and overwrites those bytes. If some old bytes remain after the new record, rsyslog would
+  mistake them for a record, and lose the next one.
+- rsyslog kept only in memory which records were sent but not acknowledged. So the last ones must be sent again.
 
 Usage: log-spool FOLDER
 """

@@ -65,7 +65,8 @@ def contains(history: str, position: str) -> bool:
 def missing(history: str, other: str) -> tuple[str, ...]:
     """Return the transactions that are in `history` and not in `other`, as ranges such as "1-11-8 to 1-11-9".
 
-    Sequences of a domain continue from server to server, so the difference starts after the last common one.
+    All servers of a domain share one series of sequence numbers, so a range starts after the last number that both
+    histories have.
     """
     own, theirs, ranges = last_by_server(history), last_by_server(other), []
     common = {domain: 0 for domain, _ in own}
@@ -96,12 +97,12 @@ def distance(ahead: str, behind: str) -> int:
 
 
 def reaches(position: str, goal: str) -> bool:
-    """Return whether a position is at least as far as another one in each of its domains."""
+    """Return whether `position` is at least as far as `goal` in every domain of `goal`."""
     return distance(goal, position) == 0
 
 
 def merged(position: str, other: str) -> str:
-    """Return the later transaction of each domain of two positions."""
+    """Merge two positions, keeping the later transaction in each domain."""
     latest: dict[int, Gtid] = {}
     for each in (*parse(position), *parse(other)):
         if each.domain not in latest or each.sequence > latest[each.domain].sequence:

@@ -18,9 +18,9 @@ REPORT_SECONDS = 0.5
 def receive(
     source: CopySource, folder: str, report: Callable[[int], None], archiver: str = "mbstream"
 ) -> dict[str, Any]:
-    """Write a copy to a directory, and return the node's report on it. Raises RefusedError if it is incomplete.
+    """Write a copy to a directory, and return the node's report. Raises RefusedError for an incomplete copy.
 
-    `report` is called regularly with the number of bytes received. `archiver` is the program that unpacks them.
+    `report` is called regularly with the number of bytes received. The program `archiver` unpacks the copy.
     """
     run_id, errors = secrets.token_hex(8), ""
     try:

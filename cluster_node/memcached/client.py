@@ -67,7 +67,7 @@ class Client:
 
 @contextmanager
 def connection(settings: Settings, verify: bool = True) -> Iterator[socket.socket]:
-    """Connect to this node's server, with TLS if it has a certificate. `verify` checks that certificate."""
+    """Connect to this node's server, with TLS if it has a certificate. `verify` says whether to check it."""
     with socket.create_connection((settings.address, settings.port), SECONDS) as plain:
         if not settings.authority:
             yield plain

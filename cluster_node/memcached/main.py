@@ -19,7 +19,8 @@ from cluster_node.memcached.settings import Settings, read_settings
 def reload(settings: Settings) -> None:
     """Apply changes without a restart, which would empty the cache.
 
-    Reloading a certificate needs the text protocol, which is disabled on a server with accounts.
+    Reloading a certificate needs the text protocol, which is disabled on a server with accounts. Such a server
+    therefore reloads only its accounts.
     """
     if settings.accounts:
         write_accounts(settings)

@@ -20,8 +20,8 @@ class DataDirectory:
         before: The data from before the restore.
         undone: The restored data, after the restore was undone.
 
-    If the data directory is a mount point, it cannot be renamed. These directories are then inside it, and files
-    are moved one by one. While files are moved aside, the target directory has the suffix ".part".
+    If the data directory is a mount point, it cannot be renamed. The three directories are then inside it, and
+    files are moved one by one. While files are moved aside, the target directory has the suffix ".part".
     """
 
     def __init__(self, engine: Engine, mounted: bool | None = None) -> None:
@@ -95,7 +95,7 @@ class DataDirectory:
         self.sync()
 
     def fill(self, folder: str) -> None:
-        """Move the data of a directory to the empty data directory."""
+        """Move the contents of `folder` to the data directory, which must be empty."""
         if self.mounted:
             self.move_files(folder, self.path)
         else:

@@ -1,4 +1,4 @@
-"""The interface that replacing a database's data needs from an engine. mariadb.py and mysql.py implement it."""
+"""The engine-specific steps of replacing a database's data. mariadb.py and mysql.py implement this interface."""
 
 from abc import ABC, abstractmethod
 from collections.abc import Mapping, Sequence
@@ -48,7 +48,7 @@ class Engine(ABC):
 
     @abstractmethod
     def reserve_gtids(self) -> Result:
-        """Start the server without replication, and mark GTIDs as used, so that it never assigns them."""
+        """Start the server without replication, and mark GTIDs as used, so that the server never assigns them."""
 
     @abstractmethod
     def prepare_to_join(self) -> Result:

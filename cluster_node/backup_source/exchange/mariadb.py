@@ -34,9 +34,9 @@ class MariaDB(Engine):
     def position_files(self, position: Mapping[str, Any]) -> dict[str, str]:
         """See the base class.
 
-        A server without binary logs reads their history from binlog.state (do_binlog_recovery in sql/log.cc).
-        The last GTID of a domain is its position. A Galera node reads its position in the group from
-        grastate.dat.
+        A server without binary logs reads its GTID history from binlog.state (do_binlog_recovery in sql/log.cc).
+        There, the last GTID of each domain is the server's position in that domain. A Galera node reads its
+        position in the group from grastate.dat.
         """
         files = (
             {"binlog.state": "".join(f"{each}\n" for each in position["history"])} if position["history"] else {}
@@ -46,7 +46,7 @@ class MariaDB(Engine):
         return files
 
     def start_as_first(self, *arguments: str) -> Result:
-        """See the base class. The arguments are the sequence number after which GTIDs continue, and their domain.
+        """See the base class. The arguments are the sequence number after which GTIDs continue, and the domain.
 
         A Galera group gets a new id, so nodes with data of the previous group need a full copy to join.
         """
@@ -66,7 +66,7 @@ class MariaDB(Engine):
         return {"position": self.sql("SELECT @@gtid_binlog_pos")}
 
     def allow_bootstrap(self) -> None:
-        """Let Galera start a new group here, even if this node was in the new group before."""
+        """Allow Galera to bootstrap the new group here, even if this node already joined it in an earlier run."""
         with suppress(FileNotFoundError):
             os.unlink(os.path.join(self.data, "gvwstate.dat"))
         path = os.path.join(self.data, "grastate.dat")
@@ -93,7 +93,7 @@ class MariaDB(Engine):
         raise RefusedError("this step is for MySQL only")
 
     def prepare_to_join(self) -> Result:
-        """Refuse this step. MariaDB does not need it, because it reads its position from `position_files`."""
+        """Refuse this step. MariaDB reads its position from `position_files` instead."""
         raise RefusedError("this step is for MySQL only")
 
     def option(self, name: str) -> str:

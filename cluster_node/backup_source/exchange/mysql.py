@@ -5,7 +5,7 @@ old data used, plus a safety margin, are added to gtid_purged. The server theref
 server that still has the old data gets an error instead of replicating ("gtid_purged" in MySQL's manual).
 
 A node that is restored to rejoin a running database starts without replication, too. Its position is checked, and
-the replication settings that came with the copy are removed. It gets a new UUID, since the copy has no auto.cnf.
+the replication settings that came with the copy are removed. The node gets a new UUID: the copy has no auto.cnf.
 """
 
 import json
@@ -25,7 +25,7 @@ GROUP_UNIT = "cluster-group-join"  # the unit of role group_replication that joi
 # This member action makes each new primary writable. It gets disabled, so that the restored server stays
 # read-only.
 PROMOTION_ACTION = "'mysql_disable_super_read_only_if_primary', 'AFTER_PRIMARY_ELECTION'"
-# The backup node gave this account all privileges in the restored copy. PRIVILEGES reduces them again to
+# The backup node gave this account all privileges in the restored copy. PRIVILEGES reduces them to the list
 # BACKUP_PRIVILEGES of the module mysql_accounts.
 COPY_ACCOUNT = "'mysql'@'localhost'"
 PRIVILEGES = f"""CREATE USER IF NOT EXISTS {COPY_ACCOUNT} IDENTIFIED WITH auth_socket;
@@ -41,8 +41,9 @@ class MySQL(Engine):
     client = ("mysql", "--no-defaults", "--connect-timeout=3", "-BN", "--raw")
     version_command = ("mysqld", "--version")
     mode = 0o700
-    # `mysqld --initialize` needs an empty data directory, but ignores names that begin with a dot. Only root can
-    # read the directory, because a running server would load its tablespaces (Dir_Walker in storage/innobase).
+    # The name begins with a dot, because `mysqld --initialize` needs an empty data directory but ignores such
+    # names. Only root can read the subdirectory. Otherwise a running server would load the tablespaces in it
+    # (Dir_Walker in storage/innobase).
     aside, aside_mode = ".cluster-aside", 0o700
     fixed = frozenset({aside})
 
@@ -101,7 +102,7 @@ class MySQL(Engine):
 
     @property
     def settled_file(self) -> str:
-        """The file that `prepare_to_join` writes at its end."""
+        """The file that `prepare_to_join` writes as its last step."""
         return os.path.join(self.data, "cluster-settled.json")
 
     @property

@@ -74,7 +74,7 @@ class Steps:
             )
 
     def receive(self) -> None:
-        """Unpack the tar on standard input. It runs as the server's account, so it cannot create device files."""
+        """Unpack the tar on standard input. Run as the server's account, which cannot create device files."""
         folder, owner = self.data.beside("incoming"), pwd.getpwnam(ACCOUNT)
         shutil.rmtree(folder, ignore_errors=True)
         self.data.make_aside_folder()

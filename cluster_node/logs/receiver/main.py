@@ -1,8 +1,8 @@
 """Run rsyslog as a receiver of logs while there is enough free space, and remove old logs.
 
 rsyslog loses records that it cannot write: with a full disk it reports "message lost" for each of them. So this
-program stops it before the disk is full. The nodes keep records that no receiver has acknowledged, and send them
-later.
+program stops rsyslog before the disk is full. The nodes keep records that no receiver has acknowledged, and send
+them later.
 
 Usage: log-receiver CONFIG RESERVED_MEGABYTES LIMIT_MEGABYTES METRICS FOLDER=DAYS...
 

@@ -52,7 +52,8 @@ class StoredLogs:
     def clean_up(self) -> bool:
         """Remove rotated files that are too old, and then the oldest until all files are below the limit.
 
-        Return whether files were rotated early. rsyslog writes to them until it reopens its files.
+        Return whether files were rotated early. If so, rsyslog must reopen its files, or it keeps writing to the
+        rotated ones.
         """
         files = sorted(self.files())
         self.size = sum(file.size for file in files)
@@ -82,7 +83,7 @@ class StoredLogs:
     def rotate_large(self, files: list[StoredFile]) -> bool:
         """Rotate large current files early, so that logs can be removed in small parts.
 
-        Return whether any were.
+        Return whether any file was rotated.
         """
         large = [file.path for file in files if file.size > self.limit / PARTS]
         if self.size > self.limit and not large:

@@ -29,7 +29,7 @@ class Rsyslog:
         return self.process is not None and self.process.poll() is None
 
     def start(self) -> None:
-        """Start the process. It writes its errors to the journal as well."""
+        """Start the process. Discard its stderr, because it also writes its errors to the journal."""
         self.process = subprocess.Popen([*COMMAND, self.config], stderr=subprocess.DEVNULL)
 
     def stop(self) -> None:
@@ -50,7 +50,7 @@ class Rsyslog:
 
 
 def receive(rsyslog: Rsyslog, stored: StoredLogs, reserved: int, report: Callable[[bool], None]) -> int:
-    """Run rsyslog while there is enough free space, until `stopping` is set. Return 1 if it ended by itself.
+    """Run rsyslog while there is enough free space, until `stopping` is set. Return 1 if rsyslog exits by itself.
 
     Args:
         reserved: The number of bytes that must stay free.

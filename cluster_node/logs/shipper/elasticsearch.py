@@ -1,7 +1,7 @@
 """The bulk API of Elasticsearch and OpenSearch.
 
 A record's id is a digest of its content. If another receiver has sent the record, or if it is sent again, the
-endpoint answers that it exists (409).
+endpoint answers that the record already exists (409).
 """
 
 import json

@@ -53,10 +53,10 @@ def authorization(kind: str, user: str, secret: str) -> dict[str, str]:
 
 
 def tls_context(authority: str) -> ssl.SSLContext:
-    """Return a context that trusts only this private authority, or the public ones if it is empty.
+    """Return a context that trusts only this private authority, or the public ones if `authority` is empty.
 
-    Python 3.13 refuses authorities without a key usage extension (RFC 5280 section 4.2.1.3). Private ones, such as
-    Elasticsearch creates, often have none.
+    Python 3.13 refuses authorities without a key usage extension (RFC 5280 section 4.2.1.3). Private authorities,
+    such as those that Elasticsearch creates, often lack it. So strict verification is turned off for them.
     """
     context = ssl.create_default_context(cafile=authority or None)
     if authority:

@@ -43,8 +43,8 @@ def refused(settings: Settings, status: int, text: str) -> tuple[int, str]:
     Raises NotAcceptedError if the whole request must be sent again.
 
     settings["alone"] is true if no other receiver sends the same logs. If another one does, records that Loki
-    calls too far behind do not count: each receiver sends in time order, so the other receiver has already sent
-    them.
+    rejects as "too far behind" do not count as refused: each receiver sends in time order, so the other receiver
+    has already sent them.
     """
     if status in ACCEPTED:
         return 0, ""

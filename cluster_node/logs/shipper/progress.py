@@ -8,7 +8,7 @@ from contextlib import suppress
 from cluster_node.base.files import read_json, write_atomically
 from cluster_node.logs.shipper.streams import Position
 
-SAVE_INTERVAL = 5  # seconds; after a crash, later records are sent again, and the endpoint ignores them
+SAVE_INTERVAL = 5  # seconds; a crash resends the records since the last save, and the endpoint drops duplicates
 COUNTS = ("sent", "refused", "lost_bytes")
 
 

@@ -38,7 +38,7 @@ class StoredLogs:
 
 
 def files_by_stem(folder: str) -> dict[str, list[str]]:
-    """Return a directory's logs by stem, oldest first. While a file is compressed, only the original counts."""
+    """Return a directory's logs by stem, oldest first. Ignore a .gz file while its original still exists."""
     by_date: dict[str, dict[str, str]] = {}
     for name in sorted(os.listdir(folder), reverse=True):
         if match := NAME.fullmatch(name):

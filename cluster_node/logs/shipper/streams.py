@@ -127,7 +127,7 @@ class Stream:
     def text(self, path: str, offset: int, limit: int) -> tuple[int, bytes]:
         """Return a file's size on the disk, and its text from an offset on.
 
-        A compressed file stays open, because it can only be read from its start.
+        A compressed file stays open between calls. Otherwise, each call would decompress it from its start.
         """
         try:
             size = os.stat(path).st_size
@@ -143,7 +143,7 @@ class Stream:
             return 0, b""
 
     def end(self, paths: Sequence[str], limit: int) -> Position:
-        """Return the position after the last line of the newest file that has one."""
+        """Return the position after the stream's last complete line. Files without a complete line are skipped."""
         for path in reversed(paths):
             part = Part(Position(), Position(), all=False)
             while not part.all:
