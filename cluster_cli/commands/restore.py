@@ -148,6 +148,8 @@ def command(
     from cluster_cli.operations.backups.restoring import RestoreRequest
     from cluster_cli.render.workspace import Workspace
 
+    if dry and (undo or delete_previous or discard):
+        raise click.UsageError("--dry-run cannot be used with --undo, --delete-previous or --discard")
     workspace = Workspace.open(cluster)
     target, source = chosen_nodes(workspace, database, node, source)
     request = RestoreRequest(database, at, backup, source, dry=dry, plain=plain, target=target)
