@@ -294,8 +294,8 @@ def entries(text: str, where: str) -> Iterator[tuple[str, str, str]]:
             yield node, kind, key
         elif row := BUCKET_FIELD.match(line):
             yield node, row[1], row[2]
-        elif (row := CERTIFICATE.match(line)) and (inside or "BEGIN" in line):
-            inside = "END" not in line
+        elif (row := CERTIFICATE.match(line)) and (inside or "-----BEGIN" in line):
+            inside = "-----END" not in line
             yield node, "certificate", f"{row[1]}\n"
 
 

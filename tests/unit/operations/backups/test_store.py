@@ -20,7 +20,7 @@ from cluster_cli.security.secrets.store import Secrets
 from cluster_cli.security.secrets.vault import KEY_FILE_ENV, encrypt
 from cluster_node.backup.backup import Backup, tags
 
-PEM = "-----BEGIN CERTIFICATE-----\nMIIB\nQUJDRA==\n-----END CERTIFICATE-----\n"
+PEM = "-----BEGIN CERTIFICATE-----\nMIIB\nENDx\nQUJDRA==\n-----END CERTIFICATE-----\n"
 TOPOLOGY = """
 name: shop
 nodes:
