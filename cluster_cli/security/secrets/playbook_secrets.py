@@ -42,8 +42,11 @@ def refuse_variables_of_roles(topology: Topology, paths: ClusterPaths) -> None:
 
 def vaulted_texts(topology: Topology, paths: ClusterPaths) -> Mapping[str, tuple[str, ...]]:
     """Return all encrypted values that playbooks use, by the name of their file."""
-    found = {path: tuple(texts_in(path, paths.name)) for path in playbook_files(topology, paths.topology)}
-    return {path.name: texts for path, texts in found.items() if texts}
+    found: dict[str, tuple[str, ...]] = {}
+    for path in playbook_files(topology, paths.topology):
+        if texts := tuple(texts_in(path, paths.name)):
+            found[path.name] = (*found.get(path.name, ()), *texts)  # several directories can have a vault.yml
+    return found
 
 
 def texts_in(path: Path, cluster: str) -> Iterator[str]:

@@ -57,3 +57,11 @@ def test_variables_of_roles_are_refused(shop: Path, encrypted: bool) -> None:
     (shop / "group_vars/all/main.yml").write_bytes(encrypt(content, key) if encrypted else content)
     with pytest.raises(ClusterError, match="web_sites is a variable of the role web"):
         refuse_variables_of_roles(load(shop / "topology.yml"), paths(shop))
+
+
+def test_values_of_files_with_the_same_name_are_all_masked(shop: Path) -> None:
+    key = VaultKey.of("shop").existing_or_new()
+    for group in ("all", "web"):
+        (shop / "group_vars" / group).mkdir(exist_ok=True)
+        (shop / "group_vars" / group / "vault.yml").write_bytes(encrypt(f"token: of-{group}\n".encode(), key))
+    assert sorted(vaulted_texts(load(shop / "topology.yml"), paths(shop))["vault.yml"]) == ["of-all", "of-web"]
