@@ -61,7 +61,7 @@ def hand_over(here: Client) -> None:
 def alarms(here: Client) -> list[dict[str, Any]]:
     """Return the alarms of members whose file is full."""
     found: list[dict[str, Any]] = here.call("maintenance/alarm", action="GET").get("alarms", [])
-    return found
+    return [alarm for alarm in found if alarm["alarm"] == "NOSPACE"]
 
 
 def remove_old_values(here: Client) -> None:
