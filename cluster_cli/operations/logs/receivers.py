@@ -48,16 +48,15 @@ def without_repeats(records: Iterable[Record]) -> Iterator[Record]:
 
 def follow(hosts: Sequence[Host], query: Query, tell: Tell) -> Iterator[Record]:
     """Yield new records. If a receiver fails, continue with the next one. Stop when no receiver is left."""
-    last = ""
+    last, newest = "", None
     for host in hosts:
         query_of_host = replace(query, since=last.replace("T", " ").replace("+00:00", " UTC")) if last else query
-        error = ""
+        error, printed = "", newest
         for _, line in lines([host], query_of_host.of_receiver()):
             if (record := from_line(line)) is None:
                 error = line
-            elif record.at > last:
-                last = record.at
-                yield record
-            elif record.at:
+            elif record != printed:  # the next receiver begins with the last record of the previous one
+                if record.at > last:
+                    last, newest = record.at, record
                 yield record
         tell(f"# {host.name} stopped sending logs{': ' + error if error else ''}")

@@ -74,14 +74,14 @@ class Shipping:
 
     def send_batch(self) -> float:
         """Send the next lines. Return the seconds until the next batch."""
-        began, batch = time.time(), self.read_batch()
+        began, batch, refused = time.time(), self.read_batch(), self.progress.refused
         try:
             self.send(batch.records)
         except NotAcceptedError as error:
             return self.record_failure(str(error))
         for name, part in batch.parts.items():
             self.progress.positions[name] = part.after
-        self.progress.sent += len(batch.records)
+        self.progress.sent += len(batch.records) - (self.progress.refused - refused)
         self.count_refused(batch.invalid, "these lines are not valid records")
         self.record_success(began)
         if batch.all:
