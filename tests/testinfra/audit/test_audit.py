@@ -29,6 +29,7 @@ COLLECT = {
     "kernel": "systemd-detect-virt --quiet --container && echo container || auditctl -s",
     "rules": "command -v auditctl >/dev/null && auditctl -l",
 }
+NEED_ALL_NODES = ("received",)  # questions that are not asked if only some nodes are verified
 
 
 def test_rsyslog_runs_with_a_valid_configuration(observed):
