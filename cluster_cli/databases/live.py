@@ -78,7 +78,7 @@ class Live:
         message = answer.err.strip().split("\n")[-1] or f"exit code {answer.rc}"
         code = (
             Exit.FAILED
-            if answer.reached and message.startswith("ERROR") and "2002" not in message
+            if answer.reached and message.startswith("ERROR") and not message.startswith("ERROR 2002 ")
             else Exit.UNREACHABLE
         )
         raise ClusterError(

@@ -49,5 +49,7 @@ def as_range(names: list[str]) -> list[str]:
     first, last = numbers[0], numbers[-1]
     assert first
     assert last
+    if int(last[0]) - int(first[0]) != len(names) - 1:
+        return names
     range_text = f"{names[0][: first.start()]}[{first[0]}:{last[0]}]{names[0][first.end() :]}"
     return [range_text] if expand(range_text) == names else names

@@ -97,7 +97,7 @@ def promote(live: Live, old: str, new: str, last: str) -> None:
         step(live, new, "promote", last or "''", str(APPLY_SECONDS), seconds=APPLY_SECONDS + 25)
     except ClusterError as error:
         if error.code is Exit.UNREACHABLE:
-            error.hint = "no node takes writes now: run cluster switchover again, or cluster up --only database"
+            error.hint = "possibly no node takes writes now; run: cluster up --only database"
             raise
         step(live, old, "open")
         raise refused(f"{new} could not take the writes", error.why, f"{old} accepts writes again") from error

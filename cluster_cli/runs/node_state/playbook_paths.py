@@ -41,7 +41,7 @@ def paths_outside(file: Path, text: str, playbook: Path) -> Iterator[Path | None
         if (path := known_part(name or "")) is None:
             yield None
         else:
-            yield from (each for each in places(path, file, playbook) if is_file(each) or each.is_dir())
+            yield from (each for each in places(path, file, playbook) if is_file(each) or is_directory(each))
 
 
 def known_part(name: str) -> str | None:
@@ -74,5 +74,13 @@ def is_file(path: Path) -> bool:
     """Return whether this file exists, as far as this user can see."""
     try:
         return path.is_file()
+    except OSError:
+        return False
+
+
+def is_directory(path: Path) -> bool:
+    """Return whether this directory exists, as far as this user can see."""
+    try:
+        return path.is_dir()
     except OSError:
         return False

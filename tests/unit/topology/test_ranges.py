@@ -23,4 +23,5 @@ def test_expand(text: str, names: list[str]) -> None:
 def test_consecutive_names_are_joined_to_a_range() -> None:
     assert as_range(expand("web[08:12].example.com")) == ["web[08:12].example.com"]
     assert as_range(["web1", "web3", "web4"]) == ["web1", "web3", "web4"]
+    assert as_range(["web3", "web4", "web1"]) == ["web3", "web4", "web1"]
     assert as_range(["web1", "web2"]) == ["web1", "web2"]
