@@ -1,4 +1,4 @@
-"""Every role has the same parts, in paths with the name of the role."""
+"""Every role has the same set of files, and their paths contain the name of the role."""
 
 import re
 from ipaddress import IPv4Network
@@ -47,7 +47,7 @@ def test_every_role_belongs_to_a_stage() -> None:
 
 
 @pytest.mark.parametrize(("role", "scenario"), TRIED_WITH.items())
-def test_a_role_without_a_scenario_is_tried_in_another(role: str, scenario: str) -> None:
+def test_a_role_without_its_own_scenario_is_tested_in_another_scenario(role: str, scenario: str) -> None:
     for name, words in (
         ("prepare", f"role: {role}"),
         ("side_effect", f"drift_role: {role}"),
@@ -87,7 +87,7 @@ def lab_subnets() -> list[tuple[IPv4Network, str]]:
 
 
 def test_subnets_of_labs_do_not_overlap() -> None:
-    """A killed lab leaves its network, which would block the next lab with the same subnet."""
+    """A killed lab leaves its network behind, which would block the next lab with the same subnet."""
     found = lab_subnets()
     named = {path for _, path in found}
     assert named >= {str(path.relative_to(ROOT)) for path in ROOT.glob("molecule/*/topology.yml")}

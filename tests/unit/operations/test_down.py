@@ -1,4 +1,4 @@
-"""Services from before the cluster start again only if all nodes are removed."""
+"""Services that ran before the cluster was set up are restarted only if all nodes are removed."""
 
 from collections.abc import Sequence
 from pathlib import Path

@@ -1,4 +1,4 @@
-"""What a change, a failure or the removal of a node means for each service of a topology that has all of them."""
+"""How a change, a failure or the removal of a node affects each kind of service."""
 
 from types import SimpleNamespace
 from typing import Any, cast
@@ -74,7 +74,7 @@ def test_a_node_that_a_service_needs_is_not_changed(node: str, down: str, replac
 
 
 def test_the_primary_of_a_cache_keeps_the_replicas_that_it_needs() -> None:
-    """Its Sentinels can be on other nodes, and all work."""
+    """The replicas are needed even if all Sentinels are on other nodes and are working."""
     spread = "nodes: {s1: {}, s2: {}, s3: {}, c1: {}, c2: {}, c3: {}}\nname: shop\nprovider: podman\n"
     topology = parse(f"{spread}caches: {{sessions: {{nodes: [s1, s2, s3], sentinels: [c1, c2, c3]}}}}")
     refuse_needed(topology, status_document(topology), "s1", replacing=False)

@@ -16,7 +16,7 @@ CACHES = parse((ROOT / "tests/golden/inventories/caches.yml").read_text())
 
 
 def refusal(monkeypatch: pytest.MonkeyPatch, node: str, *, removing: bool, **database: Any) -> str:
-    """Return the reason and the next step for a node of database `main` in this state; empty if it may go."""
+    """Return the error and its hint for this node, given the state of database `main`, or "" if there is none."""
     document = {"databases": {"main": {"primary": None, "writable": True} | database}, "caches": {}}
     monkeypatch.setattr(nodes_in_use, "gather", lambda *_: document)
     try:

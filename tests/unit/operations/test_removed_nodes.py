@@ -1,4 +1,4 @@
-"""Nodes of a lab that were removed from its topology."""
+"""Lab nodes that are no longer in the topology."""
 
 import json
 from contextlib import nullcontext
@@ -21,14 +21,14 @@ WORKSPACE = cast("Any", SimpleNamespace())
 def test_nothing_is_removed_without_consent(
     monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str], agreed: bool, removed: list[str]
 ) -> None:
-    """A run without a terminal removes nodes only with the flag, and names them otherwise."""
+    """A run without a terminal removes nodes only with --remove-nodes. Otherwise, it suggests this flag."""
     monkeypatch.setattr(asking, "removed_nodes", lambda _: ["web3"])
     assert asking.nodes_to_remove(WORKSPACE, Path("shop"), agreed=agreed, may_ask=True) == removed
     assert ("cluster up shop --remove-nodes" in capsys.readouterr().err) is not agreed
 
 
-def test_nodes_of_a_database_without_writes_are_not_removed() -> None:
-    """Nodes stay while the others of their database accept no writes."""
+def test_nodes_are_not_removed_while_the_database_is_not_writable() -> None:
+    """A node is kept while the remaining nodes of its database accept no writes."""
     refuse_loss(["db3"], {"main": {"writable": True}})
     with pytest.raises(ClusterError, match="db3: not removed"):
         refuse_loss(["db3"], {"main": {"writable": False}})
@@ -50,7 +50,7 @@ TESTED, UNTESTED = ({"copies": {"at": "2026-12-01"}, "proof": {"at": at}} for at
 def test_the_only_tested_backups_are_not_removed(
     monkeypatch: pytest.MonkeyPatch, answer: Done, other: Any, refused: bool
 ) -> None:
-    """The node was replaced by another backup node in the topology, whose backups may not have been tested yet."""
+    """In the topology, bak2 has replaced bak1. The backups of bak2 might not have been tested yet."""
     removed: list[str] = []
     lab = SimpleNamespace(exec=lambda *_: answer, remove=lambda names, _: removed.extend(names))
     document = {"databases": {}, "backups": {"main": {"bak2": other}}, "nodes": {"bak2": {"reachable": True}}}

@@ -1,4 +1,4 @@
-"""A change of the topology file is written only if it is valid, and changes nothing else."""
+"""An edit of the topology file is written only if the result is valid and nothing else changes."""
 
 from pathlib import Path
 

@@ -1,4 +1,4 @@
-"""A failure in a separate stage fails the run, and stops no other stage."""
+"""A failure in a separate stage (one in MAY_FAIL) fails the run, but stops no other stage."""
 
 from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.base.events import TaskEnded
@@ -26,14 +26,14 @@ def test_a_failed_separate_stage_fails_the_run_and_stops_nothing() -> None:
     assert (outcome.converged.stopped, outcome.done) == (False, True)
 
 
-def test_any_other_failure_stops() -> None:
+def test_any_other_failure_stops_the_run() -> None:
     both = Converged(failures=(*failed("grafana").failures, *failed("monitoring").failures))
     for converged in (failed("monitoring"), both, Converged(error="no"), Converged(interrupted=True)):
         assert converged.stopped
         assert not Outcome(converged).done
 
 
-def test_a_node_that_was_not_reached_is_not_done() -> None:
+def test_a_run_with_an_unreachable_node_is_not_done() -> None:
     assert not Outcome(unreachable=[ClusterError("mon1 does not answer")]).done
     assert not Outcome(Converged(unreachable=("mon1",))).done
     assert Outcome().done

@@ -22,7 +22,7 @@ def work(count: int) -> tuple[int, int]:
 
 
 def test_work_grows_with_the_number_of_nodes() -> None:
-    work(40)  # the first call loads and builds more
+    work(40)  # warm up: the first call does extra one-time work
     (calls, size), (more_calls, more_size) = work(50), work(100)
     assert more_calls < 2 * calls
     assert more_size < 2 * size

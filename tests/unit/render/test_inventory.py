@@ -1,4 +1,4 @@
-"""Variables for the roles, as literals."""
+"""The variables that are rendered for the roles, compared with literal values."""
 
 import pytest
 
@@ -178,8 +178,8 @@ def may_run(text: str, node: str) -> set[str]:
     return {"keepalived", "haproxy", "nginx", "apache2"} & set(rendered(text).host(node).vars["base_units"])
 
 
-def test_services_that_may_continue_on_removed_nodes() -> None:
-    """Services keep running if their section was removed or their engine changed: all nodes would lose them."""
+def test_a_node_may_keep_a_service_unless_it_was_removed_from_its_section() -> None:
+    """After a section is removed or an engine changes, old services keep running, or all nodes would lose them."""
     web = "web: {shop: {nodes: [web1]}}\n"
     assert may_run(LAB + NODES + EDGE + web, "lb1") == {"keepalived", "haproxy", "nginx"}
     assert may_run(LAB + NODES + EDGE + web, "web1") == {"nginx", "apache2"}

@@ -46,7 +46,7 @@ def test_roles_get_the_variables_that_were_rendered(tmp_path: Path, source: str)
 
 
 def test_common_values_are_stored_once() -> None:
-    """Equal texts and numbers of one type are shared, and lists and maps only if they are the same object."""
+    """Scalars are shared if value and type are equal. Lists and maps are shared only if they are one object."""
     same = ["a"]
     once = {"zone": "UTC", "one": 1, "same": same, "equal": ["b"], "none": None}
     hosts = [

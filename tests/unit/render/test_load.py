@@ -72,7 +72,7 @@ def test_unreadable_content(tmp_path: Path, content: bytes, why: str) -> None:
     assert (raised.value.why, raised.value.code) == (why, Exit.USAGE)
 
 
-def test_nul_bytes_have_a_place(tmp_path: Path) -> None:
+def test_the_error_for_a_nul_byte_has_its_line_and_column(tmp_path: Path) -> None:
     with pytest.raises(TopologyError, match=r"topology.yml:2:4: there is a non-printable character .*U\+0000"):
         load(write(tmp_path, b"# x\nabc\x00: 1\n"))
 
@@ -123,7 +123,7 @@ def test_home_is_expanded(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> No
     assert load(path)
 
 
-def test_a_key_in_the_home_of_an_unknown_user(tmp_path: Path) -> None:
+def test_a_key_in_the_home_of_an_unknown_user_is_reported_as_missing(tmp_path: Path) -> None:
     path = write(tmp_path, (EXISTING + "ssh: {key: ~nobody-of-that-name/id}\n").encode())
     with pytest.raises(TopologyError, match="there is no private key"):
         load(path)

@@ -1,4 +1,4 @@
-"""The files of systemd-networkd from the templates of the role, for a rendered node."""
+"""The systemd-networkd files that the templates of the role `network` produce for a node."""
 
 from jinja2 import Environment, FileSystemLoader, StrictUndefined
 

@@ -20,7 +20,7 @@ databases: {main: {nodes: [db1, db2, db3], through: edge}}
 
 
 def test_databases_are_reached_over_tls_only() -> None:
-    """The addresses of a database include the need for TLS, and others do not."""
+    """The endpoints of a database are marked as TLS-only. Other endpoints are not."""
     topology = parse(TOPOLOGY)
     found = endpoints(topology, render(topology, ACCESS))
     assert [(each.url, each.tls_only) for each in found] == [

@@ -1,4 +1,4 @@
-"""Playbooks of the user have their place among the stages."""
+"""The user's playbooks run at their configured position among the stages."""
 
 from pathlib import Path
 

@@ -1,4 +1,4 @@
-"""The services that stop with a site."""
+"""The services that stop if a site fails."""
 
 import pytest
 

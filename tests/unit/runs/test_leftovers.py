@@ -14,7 +14,7 @@ import pytest
 from cluster_cli.runs import lock, supervise
 from cluster_cli.runs.leftovers import MARK, Supervised, environment_of
 
-# Two workers with their own sessions, as those of Ansible, one of them without its parent.
+# Workers that have their own sessions, like those of Ansible. One of them is an orphan.
 WORKERS = "setsid sh -c 'sleep 300 & exec sleep 300' & sh -c 'setsid sleep 300 &' ; echo ready; exec sleep 300"
 PARENT = """
 import subprocess, sys

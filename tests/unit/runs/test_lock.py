@@ -1,4 +1,4 @@
-"""One run at a time, also after a killed run."""
+"""Only one run holds the lock at a time, and a killed run releases it."""
 
 import re
 import subprocess

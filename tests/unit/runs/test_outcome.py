@@ -18,6 +18,6 @@ from cluster_cli.runs.outcome import failed_task
         ("database", "cluster up shop --only database"),
     ],
 )
-def test_nodes_that_decide_together_are_repeated_together(stage: str, command: str) -> None:
+def test_the_hint_repeats_a_stage_on_all_nodes_if_they_decide_together(stage: str, command: str) -> None:
     task = TaskEnded(stage, "role", "Install packages", "n1", "failed", 1.0, "no space")
     assert failed_task(task, RunDir(Path("run")), Path("shop")).hint == f"fix it, then: {command}"

@@ -1,4 +1,4 @@
-"""Playbooks of the user run apart from the roles of the cluster, and in their place."""
+"""The user's playbooks run in separate Ansible processes, at their position among the stages."""
 
 from pathlib import Path
 from types import SimpleNamespace

@@ -1,4 +1,4 @@
-"""The output of Ansible is stored without secrets, and never in full on the disk."""
+"""The output of Ansible is stored without secrets. It is written to disk only for debugging."""
 
 from pathlib import Path
 
@@ -8,7 +8,7 @@ from cluster_cli.security.secrets.redact import Redactor
 SECRET = "a-very-secret-value"
 
 
-def test_its_output_is_kept_without_secrets_for_its_owner(tmp_path: Path) -> None:
+def test_the_log_has_no_secrets_and_only_its_owner_can_read_it(tmp_path: Path) -> None:
     path = tmp_path / "ansible.log"
     with Output(path, Redactor({"db": [SECRET]})) as words:
         for line in ("TASK [x] ***", "", f"changed: {SECRET}", None):

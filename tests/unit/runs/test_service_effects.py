@@ -30,8 +30,8 @@ HAPROXY = {
         ("/etc/haproxy/haproxy.cfg.old", None),
     ],
 )
-def test_a_service_follows_its_files(path: str, action: str | None) -> None:
-    """Check mode counts the reload or restart by `up`, only on that node."""
+def test_a_changed_file_reloads_or_restarts_its_service(path: str, action: str | None) -> None:
+    """Check mode reports the reload or restart that `up` would do, but only on the node whose file changes."""
     expected = Expected()
     expected(event("cluster.core.managed_files", True, {}, paths=[path]))
     found = expected(event(SERVICE, False, HAPROXY, action="none"))["event_data"]["res"]

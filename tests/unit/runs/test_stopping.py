@@ -29,8 +29,10 @@ def fitted(tmp_path: Path) -> Iterator[tuple[brake.Brake, list[str]]]:
         yield found, messages
 
 
-def test_ctrl_c_stops_after_the_task_and_twice_at_once(fitted: tuple[brake.Brake, list[str]]) -> None:
-    """The first one has no time limit, because the user can press it again."""
+def test_the_first_ctrl_c_stops_after_the_task_and_the_second_stops_at_once(
+    fitted: tuple[brake.Brake, list[str]],
+) -> None:
+    """After the first Ctrl-C, the task has no time limit, because the user can press Ctrl-C again."""
     found, messages = fitted
     os.kill(os.getpid(), signal.SIGINT)
     assert found.stop_file.exists()
@@ -45,7 +47,7 @@ def test_ctrl_c_stops_after_the_task_and_twice_at_once(fitted: tuple[brake.Brake
 def test_other_signals_give_the_task_a_time_limit(
     fitted: tuple[brake.Brake, list[str]], number: int, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """SIGTERM and SIGHUP are not repeated, so the task has a time limit."""
+    """Nobody sends SIGTERM or SIGHUP a second time, so the task gets a time limit."""
     found, _ = fitted
     os.kill(os.getpid(), number)
     assert not found.at_once

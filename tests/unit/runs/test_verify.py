@@ -1,4 +1,4 @@
-"""Messages of failed checks contain no secrets, also in the JUnit file."""
+"""Messages of failed checks contain no secrets, not even in the JUnit file."""
 
 from types import SimpleNamespace
 

@@ -1,4 +1,4 @@
-"""The distance between the sites of a lab, and the status of a cut."""
+"""The simulated distance between the sites of a lab, and how the status shows a site that is cut off."""
 
 from cluster_cli.base.outcome import Outcome
 from cluster_cli.lab.cuts import rules

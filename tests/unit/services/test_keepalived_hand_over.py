@@ -12,7 +12,7 @@ INSTANCES = [
     {"name": f"vip{i}", "router_id": i, "priority": 100, "virtual_address": f"10.0.0.{i}/24", "peers": []}
     for i in (1, 2)
 ]
-# The node holds the first address until its priority file no longer has 200. One connection ends when it is seen.
+# The node holds the first address until its priority file no longer has 200. One connection is open for one check.
 PROGRAMS = {
     "ip": 'case "$*" in *.1) grep -x 200 priority-vip1 || echo "moved with $(cat priority-vip1)" >>log;; esac',
     "ss": 'echo "open with $(cat priority-vip1)" >>log; [ -e seen ] || { touch seen; echo ESTAB; }',

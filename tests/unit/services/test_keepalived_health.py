@@ -39,7 +39,7 @@ def hang(client: socket.socket) -> None:
     ],
     ids=["answers", "fails", "full", "hangs"],
 )
-def test_only_a_full_service_may_give_no_answer(
+def test_no_answer_counts_as_healthy_only_at_the_connection_limit(
     tmp_path: Path, react: Callable[[socket.socket], object], healthy: bool
 ) -> None:
     script = tmp_path / "check-url"

@@ -1,4 +1,4 @@
-"""Services that can start only once the node has its address, which may take long after a power failure."""
+"""Some services can start only once the node has its address. After a power failure, that can take long."""
 
 import re
 from pathlib import Path
@@ -20,14 +20,14 @@ ROLES = [role for role in sorted((ROOT / "roles").iterdir()) if with_address(rol
 
 
 @pytest.mark.parametrize("role", ROLES, ids=lambda role: role.name)
-def test_units_with_an_address_start_until_they_have_it(role: Path) -> None:
+def test_units_that_need_an_address_keep_restarting_until_the_node_has_it(role: Path) -> None:
     """The settings may be in a drop-in of their own, so they are counted per role."""
     text = "".join(path.read_text() for path in role.glob("templates/*.j2"))
     for setting in UNTIL_IT_WORKS:
         assert text.count(setting) >= with_address(role), setting
 
 
-def test_the_restart_of_memcached_can_change_without_a_restart() -> None:
+def test_changing_the_restart_policy_of_memcached_does_not_restart_it() -> None:
     """A restart empties the cache."""
     tasks = (ROOT / "roles/memcached/tasks/service.yml").read_text()
     assert tasks.count("__memcached_restart") == 1

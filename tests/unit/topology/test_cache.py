@@ -1,4 +1,4 @@
-"""Results that are computed from a topology are cached as long as it exists."""
+"""Results that are computed from a topology are cached as long as the topology exists."""
 
 import gc
 

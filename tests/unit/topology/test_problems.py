@@ -6,7 +6,7 @@ from cluster_cli.topology.fields import Span, TextFormat, duration_text, millise
 from cluster_cli.topology.problems import Problem, did_you_mean
 
 
-def test_a_problem_reads_path_message_hint() -> None:
+def test_a_problem_is_printed_as_path_message_and_hint() -> None:
     assert (
         str(Problem(("nodes", "db1", "weight"), "is wrong", "mend it")) == "nodes.db1.weight: is wrong (mend it)"
     )

@@ -1,4 +1,4 @@
-"""Random input: it gives a topology or an error with its place. Every valid topology gives a valid inventory."""
+"""Random input gives a topology or an error with its position. Every valid topology gives a valid inventory."""
 
 import copy
 import json
@@ -49,7 +49,7 @@ TREES = st.recursive(
     lambda inner: st.lists(inner, max_size=4) | st.dictionaries(st.text(max_size=6) | WORDS, inner, max_size=4),
     max_leaves=12,
 )
-REPEATED = "repetition of "  # begins a key that gets the same name as another one in the text
+REPEATED = "repetition of "  # a key prefix that is removed from the final text, which creates a duplicate key
 YAMLISH = st.text(alphabet=st.sampled_from(list("ab1:-? \n\t{}[],&*!|>'\"#%@<.~0\r\u2028\x85é")), max_size=60)
 
 

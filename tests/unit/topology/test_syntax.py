@@ -87,7 +87,7 @@ def test_expansion_is_bounded() -> None:
 
 
 @pytest.mark.parametrize("letter", ["\0", "\x07", "\x85", "\u2028", "\ufeff", "\ud800", "\uffff"])
-def test_invisible_characters_have_a_place(letter: str) -> None:
+def test_the_error_for_an_invisible_character_has_its_position(letter: str) -> None:
     with pytest.raises(UnreadableError) as raised:
         read(f"a: 1\nb: x{letter}y\n")
     assert raised.value.position == Position(2, 5)

@@ -76,7 +76,7 @@ def test_a_misspelt_field_is_the_only_problem(source: str) -> None:
         assert messages - {expected} <= {f"{prefix}{key}: is required but missing (add it)"}
 
 
-def test_a_name_may_be_that_of_a_field() -> None:
+def test_a_node_can_have_the_same_name_as_a_field() -> None:
     assert set(known_keys(("nodes", "ssh", "wieght"))) == set(known_keys(("nodes", "web1", "wieght")))
     assert "weight" in known_keys(("nodes", "ssh", "wieght"))
 
@@ -93,7 +93,7 @@ def test_rules_check_the_valid_parts() -> None:
     ]
 
 
-def test_an_invalid_decisive_part_leaves_no_topology() -> None:
+def test_an_invalid_provider_gives_no_partial_topology() -> None:
     assert valid_parts({"name": "shop", "provider": "pod", "nodes": {"a": {}}}).topology is None
 
 

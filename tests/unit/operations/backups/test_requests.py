@@ -1,4 +1,4 @@
-"""A backup node runs the request that was sent, and not one that it still has or that another command runs."""
+"""A backup node runs the request that was just sent, not a leftover one or that of another command."""
 
 import json
 from typing import Any
@@ -14,7 +14,7 @@ OLD, NEW = {"at": "2026-10-27 12:00:00"}, {"at": "2026-11-27 13:03:27"}
 
 
 class BackupNode:
-    """A backup node that still has an earlier request. `failures` are its next lost connections."""
+    """A backup node that still has an earlier request. Its next `failures` connections are lost."""
 
     def __init__(self, failures: int = 0, running: list[dict[str, str]] | None = None, full: bool = False) -> None:
         self.file, self.failures, self.running, self.full = json.dumps(OLD), failures, running or [], full
@@ -53,7 +53,7 @@ def test_a_request_that_cannot_be_stored_is_an_error(monkeypatch: pytest.MonkeyP
     assert "No space left" in caught.value.why
 
 
-def test_a_result_of_other_requests_is_an_error(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_the_result_of_another_request_is_an_error(monkeypatch: pytest.MonkeyPatch) -> None:
     answer = restored_to(BackupNode(running=[OLD, OLD]), monkeypatch)
     assert not answer["ok"]
     assert "another request" in answer["why"]

@@ -1,4 +1,4 @@
-"""Restores to the moment before a statement, and of single tables: refused requests, and names."""
+"""Restoring to the moment before a statement, and naming a single restored table."""
 
 from dataclasses import replace
 from datetime import UTC, datetime
@@ -19,7 +19,7 @@ WORKSPACE: Any = None
 
 @pytest.fixture
 def found(monkeypatch: pytest.MonkeyPatch) -> list[dict[str, str]]:
-    """Return the answers of the backup node."""
+    """Return the list of statements that the backup node finds. Each test fills it."""
     rows: list[dict[str, str]] = []
     answer = {"statements": rows, "fetches": 3, "mute": 0, "from": "2026-11-27T04:31:14"}
     monkeypatch.setattr(statement_search, "statements", lambda *_: answer)
@@ -55,7 +55,7 @@ def test_several_matching_statements_are_shown(
         ([ROW], RestoreRequest("main", at="1-1-1"), "--before-query conflicts with --at and --backup"),
     ],
 )
-def test_an_ambiguous_statement_is_refused(
+def test_a_missing_statement_or_backup_and_conflicting_options_are_errors(
     found: list[dict[str, str]], rows: list[dict[str, str]], wish: RestoreRequest, expected: str
 ) -> None:
     found += rows

@@ -59,7 +59,7 @@ class Node(exchange_model.Node):
 
 @dataclass
 class DatabaseModel(KillableProcess):
-    """A database of three nodes. `seen` has, for each history, the data with which a server ran in it."""
+    """A database of three nodes. `seen` maps each history to the data that servers ran with during it."""
 
     engine: str = "mariadb"
     group: str = ""
@@ -109,7 +109,7 @@ class DatabaseModel(KillableProcess):
         self.seen.setdefault(self.marks, set()).add(node.data)
 
     def join(self, _live: Any, names: Sequence[str]) -> None:
-        """Join the nodes like `up`: those without data get a copy. Without any data, no node may start a group."""
+        """Join the nodes like `up`: those without data get a copy. An empty node must not start a group."""
         self.count_event()
         begun = [node for node in self.nodes.values() if node.running]
         for node in map(self.nodes.__getitem__, names):
@@ -275,7 +275,7 @@ def test_a_galera_group_starts_with_data_on_two_nodes(use_model: Callable[[Datab
     assert_serves(model, NEW)
 
 
-def test_a_changed_first_number_applies_to_one_node(
+def test_only_the_seed_uses_its_prepared_copy_if_the_first_transaction_number_changes(
     use_model: Callable[[DatabaseModel], None], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     model, most = DatabaseModel(group=GROUP), iter((2_000_000, 4_000_000))
@@ -298,7 +298,7 @@ def test_a_repeated_restore_does_not_fence_a_database_in_use(use_model: Callable
     assert not model.fenced
 
 
-def test_a_write_survives_the_loss_of_a_node() -> None:
+def test_writes_wait_for_two_nodes_with_galera_and_for_all_nodes_otherwise() -> None:
     live: Any = SimpleNamespace(nodes=NODES, database=SimpleNamespace(mode="galera"))
     assert stages.nodes_needed(live, "db2") == ("db2", "db1")
     for mode in ("replication", "group_replication"):
@@ -311,7 +311,7 @@ def test_a_restore_can_be_undone_after_a_kill_at_any_point(
     use_model: Callable[[DatabaseModel], None], engine: str
 ) -> None:
     for model in killed(use_model, stages.RESTORE, partial(DatabaseModel, engine=engine)):
-        if model.noted():  # earlier, no change was made
+        if model.noted():  # without a note, the restore has changed nothing yet
             run_stages(model, stages.UNDO)
         assert_serves(model, OLD)
 

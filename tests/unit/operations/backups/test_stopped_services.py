@@ -51,7 +51,7 @@ def test_everything_starts_after_a_failure(monkeypatch: pytest.MonkeyPatch, fail
     assert found[2:] == STARTS
 
 
-def test_files_have_no_service(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_no_service_is_stopped_for_a_file_set(monkeypatch: pytest.MonkeyPatch) -> None:
     found = commands(monkeypatch)
     with stopped_services.stopped([HOST], FileSet(nodes=("c1",), paths=("/srv/www",))):
         pass

@@ -1,4 +1,4 @@
-"""Buckets on the control machine: on the recovery sheet, with restic, and for a lost cluster."""
+"""How the control machine uses buckets: on the recovery sheet, through restic, and to rebuild a lost cluster."""
 
 import json
 import os
@@ -93,7 +93,7 @@ def test_an_outdated_recovery_sheet_is_found(workspace: Workspace, monkeypatch: 
 
 
 def test_restic_gets_secrets_only_in_memory(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    """A stand-in for restic prints its input: the keys are in its file, and nowhere else."""
+    """A stand-in for restic records its input. No secret is in its arguments or its environment."""
     record = tmp_path / "commands"
     (tmp_path / "restic").write_text(
         f'#!/bin/sh\nexec >{record}; echo "$@"; env; echo @@\n'
@@ -184,7 +184,7 @@ def test_an_invalid_repository_address_is_refused(where: str, tmp_path: Path) ->
 
 
 class Lost:
-    """A lost cluster with its bucket, and the commands for the new nodes."""
+    """A lost cluster with its bucket. `commands` records the commands that are sent to the new nodes."""
 
     def __init__(self, workspace: Workspace, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
         self.keys = recovery_sheet.keys(workspace)
@@ -221,7 +221,7 @@ def lost(workspace: Workspace, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) 
 
 
 class Run:
-    """A run without records."""
+    """A run that writes no files."""
 
     def __init__(self) -> None:
         self.messages: list[str] = []
@@ -231,7 +231,7 @@ class Run:
         return pytest.MonkeyPatch.context()
 
     def emit(self, step: Any) -> None:
-        """Ignore an event."""
+        """Record the text of an event."""
         self.messages.append(step.text)
 
 

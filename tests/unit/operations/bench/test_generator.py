@@ -30,21 +30,21 @@ def test_files_are_private_and_removed(host: Host | None) -> None:
 
 
 @pytest.mark.parametrize(("host", "hint"), [(None, "sudo apt-get install"), (NODE, "cluster exec -n db1")])
-def test_a_missing_program_can_be_installed(host: Host | None, hint: str) -> None:
+def test_the_error_for_a_missing_program_says_how_to_install_it(host: Host | None, hint: str) -> None:
     with pytest.raises(ClusterError, match="wrk9 is not installed") as caught:
         generator.generate(["wrk9"], {}, host, seconds=5)
     assert caught.value.hint.startswith(hint)
     assert caught.value.code == Exit.USAGE
 
 
-def test_a_failure_has_the_last_line_of_its_errors() -> None:
+def test_a_failure_shows_the_last_line_of_stderr() -> None:
     with pytest.raises(ClusterError, match="sh failed") as caught:
         generator.generate(["sh", "-c", "echo first >&2; echo no route >&2; exit 1"], {}, None, seconds=5)
     assert caught.value.why == "no route"
 
 
-def test_it_ends_with_the_command_that_started_it() -> None:
-    """The kernel closes the pipe, also of a killed command."""
+def test_a_generator_ends_with_the_command_that_started_it() -> None:
+    """The generator stops when its stdin is closed. The kernel closes that pipe even if the command is killed."""
     request = json.dumps({"files": {}, "words": ["sleep", "60"]})
     done = subprocess.run(
         generator.HERE, input=f"{request}\n", capture_output=True, text=True, timeout=50, check=True

@@ -1,4 +1,4 @@
-"""The terminal and the page show the same result, also at 80 columns."""
+"""The terminal and the HTML page show the same result. The terminal output fits into 80 columns."""
 
 from typing import Any
 

@@ -1,4 +1,4 @@
-"""Requests are compared with the weights of the topology."""
+"""Each server's share of the requests is compared with its weight in the topology."""
 
 from cluster_cli.operations.bench.servers import counts, shares
 from cluster_cli.render.load import parse
@@ -32,7 +32,7 @@ def test_a_drained_server_is_expected_to_get_no_requests() -> None:
     assert percent(TOPOLOGY, 74, 26) == {"web1": (74, 75), "web2": (26, 25), "web3": (0, 0)}
 
 
-def test_weights_do_not_decide_for_sticky_addresses() -> None:
+def test_no_share_is_expected_if_clients_are_sticky_by_address() -> None:
     sticky = TOPOLOGY.replace("port: 80}}\nweb", "port: 80, sticky: source}}\nweb")
     assert percent(sticky, 10, 0) == {"web1": (100, None), "web2": (0, None), "web3": (0, None)}
 

@@ -67,7 +67,7 @@ def test_percentiles_come_from_the_histogram() -> None:
     ]
 
 
-def test_transactions_that_were_rolled_back_failed() -> None:
+def test_rolled_back_transactions_count_as_failed() -> None:
     found = sysbench.measured(OUTPUT.replace("errors:                      0", "errors:                      3"))
     assert (found.requests, found.failed, found.failed_percent) == (15, 3, 20)
 

@@ -30,7 +30,7 @@ def test_an_error_status_counts_as_a_failed_request() -> None:
     assert found.errors == {"the status was 400 or higher": 5}
 
 
-def test_requests_without_an_answer_count() -> None:
+def test_unanswered_requests_count_as_failed() -> None:
     found = wrk.measured(LOAD.replace('"read": 0', '"read": 11'))
     assert (found.requests, found.failed) == (300, 16)
 

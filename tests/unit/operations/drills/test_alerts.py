@@ -35,5 +35,5 @@ def test_an_expected_alert_is_required(monkeypatch: pytest.MonkeyPatch) -> None:
     assert noticed(workspace, fault, 100, 100 + long) == Noticed(("NodeDown",))
     answers()
     assert "expected NodeDown" in noticed(workspace, fault, 100, 100 + long).missing
-    assert noticed(workspace, fault, 100, 99 + long) == Noticed()  # it was too short
-    assert noticed(workspace, BY_NAME["process-killed"], 100, 200) == Noticed()  # it starts again at once
+    assert noticed(workspace, fault, 100, 99 + long) == Noticed()  # the fault was too short
+    assert noticed(workspace, BY_NAME["process-killed"], 100, 200) == Noticed()  # the process restarts at once

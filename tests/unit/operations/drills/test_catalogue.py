@@ -63,19 +63,19 @@ def test_backups_and_log_senders_have_drills() -> None:
     assert not absent & set(found)
 
 
-def test_all_log_receivers_can_fail() -> None:
+def test_stopping_all_log_receivers_needs_no_force() -> None:
     found = {drill.name: drill.needs_force for drill in known(f"{TOPOLOGY}logs: {{nodes: [lb1]}}")}
     assert found["logs/receivers/process-stopped"] == ""
 
 
 def test_a_fault_of_a_node_counts_for_all_its_services() -> None:
-    """Two of the web servers are also most nodes of the database."""
+    """Two of the web servers are also a majority of the database's nodes."""
     found = {drill.name: drill for drill in known()}
     assert "database/main uses the same nodes" in found["web/shop/two-nodes-killed"].needs_force
     assert found["web/shop/process-killed"].needs_force == ""
 
 
-def test_a_database_that_needs_an_operator_is_refused_without_force() -> None:
+def test_a_drill_that_requires_a_manual_failover_needs_force() -> None:
     replication = known(TOPOLOGY.replace("through: edge", "through: edge, mode: replication"))
     assert not any(drill.target.name == "database/main" for drill in chosen(replication, (), None, 1))
     one = chosen(replication, ["database/main/node-killed"], None, 1)
@@ -126,7 +126,7 @@ def test_a_killed_drill_leaves_the_steps_that_were_not_undone() -> None:
     assert remaining([*lines, '["web2", {"wha']) == {"rows": {"what": "rows"}}
 
 
-def test_changes_of_nodes_are_sentences_in_order() -> None:
+def test_state_changes_of_nodes_are_described_in_chronological_order() -> None:
     samples = {
         "lb2": [
             Sample(1, {"holds": [], "servers": ["shop/a"]}),

@@ -1,4 +1,4 @@
-"""The process with the clients returns their results, also if its program comes over the connection to a node."""
+"""The process that runs the clients returns their results, whether it runs locally or on a node."""
 
 import http.server
 import sys
@@ -50,7 +50,7 @@ def test_records_are_numbered() -> None:
 
 
 def test_a_killed_process_is_a_failure(port: int) -> None:
-    """Its results are incomplete, so that they say nothing about lost writes."""
+    """The results of a killed process are incomplete, so they say nothing about lost writes."""
     client = {"name": "shop", "scheme": "http", "address": "127.0.0.1", "port": port, "host": "shop"}
     with Clients({"web": [client]}) as found:
         assert found.failed_from_the_start() == {}

@@ -1,4 +1,4 @@
-"""Drills on machines need a confirmation, which a maintenance window can replace for harmless ones only."""
+"""Drills on existing machines need a confirmation. During a maintenance window, harmless drills do not."""
 
 import pytest
 

@@ -16,7 +16,9 @@ WAITING, RUNNING = "ActiveState=failed\nJob=7", "ActiveState=activating\nJob=7"
     ("last", "problem"),
     [("ActiveState=inactive\nJob=", ""), ("ActiveState=failed\nJob=", "failed when"), (RUNNING, "did not end")],
 )
-def test_the_end_of_the_repeated_job_decides(last: str, problem: str, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_repeated_job_is_a_problem_if_it_fails_or_does_not_end(
+    last: str, problem: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
     states = iter([WAITING, "", RUNNING, last])  # the empty answer is from an unreachable node
     monkeypatch.setattr(job, "attempts", lambda *_, **__: range(4))
     monkeypatch.setattr(job.ssh, "run", lambda *_: SimpleNamespace(out=next(states)))

@@ -1,4 +1,4 @@
-"""A drill has a verdict also if a part of it could not be measured."""
+"""A drill gets a verdict even if part of it could not be measured."""
 
 from types import SimpleNamespace
 from typing import Any
@@ -67,7 +67,7 @@ def test_names_of_clients_are_compared_as_a_whole() -> None:
     assert list(clients_of(TOPOLOGY, target, [MAIN, "database main2"])) == [MAIN]
 
 
-def test_unknown_alerts_are_a_reason_and_do_not_end_the_drill(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_failed_query_for_alerts_fails_the_drill_instead_of_raising(monkeypatch: pytest.MonkeyPatch) -> None:
     def refuse(*_: object) -> None:
         raise ClusterError("no monitoring node returned the alerts of the drill", where="lb1", why="timed out")
 
@@ -77,7 +77,7 @@ def test_unknown_alerts_are_a_reason_and_do_not_end_the_drill(monkeypatch: pytes
     assert "the alerts are unknown: lb1: no monitoring node" in found.reasons[0]
 
 
-def test_a_verification_that_cannot_run_is_a_reason(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_verification_that_cannot_run_counts_as_a_failed_check(monkeypatch: pytest.MonkeyPatch) -> None:
     def refuse(*_: object, **__: object) -> None:
         raise ClusterError("the verification could not be run", why="no host")
 

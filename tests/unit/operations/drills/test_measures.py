@@ -45,7 +45,7 @@ def test_each_objective_is_compared() -> None:
     ]
 
 
-def test_moments_come_from_the_other_nodes() -> None:
+def test_detection_and_takeover_are_timed_on_the_nodes_without_the_fault() -> None:
     changes = [(99.0, "lb2", "uses shop/web1 again"), (100.1, "lb1", "stops using shop/web1")]
     changes += [(100.5, "lb2", "takes the virtual IP 10.0.0.1"), (120.0, "lb1", "takes the virtual IP 10.0.0.1")]
     client = Measured("shop", requests=9, failed=0, outage=0.7, outages=((0.05, 0.75), (30, 31)))
@@ -54,6 +54,6 @@ def test_moments_come_from_the_other_nodes() -> None:
     assert moments([], "lb1", 100, 115, []) == {"detected": None, "taken_over": None, "served_again": None}
 
 
-def test_a_new_primary_has_taken_over() -> None:
+def test_the_takeover_is_when_a_new_primary_accepts_writes() -> None:
     changes = [(101.0, "lb1", "stops using main/db1"), (103.0, "db2", "accepts writes")]
     assert moments(changes, "db1", 100, 115, [])["taken_over"] == 3.0

@@ -32,7 +32,7 @@ def known(name: str) -> Drill:
 
 @pytest.mark.parametrize("problems", [[], ["b does not answer"]])
 @pytest.mark.parametrize("kind", [ImpossibleError, FaultError])
-def test_the_cluster_must_be_healthy_also_without_the_whole_fault(
+def test_the_cluster_must_be_healthy_even_after_an_incomplete_injection(
     kind: type[FaultError], problems: list[str], tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     def refuse(*_: object) -> None:
@@ -61,7 +61,7 @@ def test_a_node_with_the_clients_cannot_have_the_fault(monkeypatch: pytest.Monke
 
 
 def test_all_nodes_lose_power_at_the_same_time(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Each one waits for the others, as a connection to a dead machine takes long to end."""
+    """The faults must be injected in parallel, because a connection to a dead machine takes long to end."""
     from threading import Barrier
 
     barrier = Barrier(3, timeout=10)

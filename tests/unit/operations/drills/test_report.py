@@ -51,7 +51,7 @@ def test_a_page_without_measured_drills_reports_no_success() -> None:
     assert 'class="ok"' not in page
 
 
-def test_the_last_drills_are_those_of_all_machines(tmp_path: Path) -> None:
+def test_the_last_drills_include_those_run_from_other_control_machines(tmp_path: Path) -> None:
     run = rundir.create(tmp_path, "drill")
     (run.path / FILE).write_text(json.dumps(document(GOOD, BAD)))
     rundir.create(tmp_path, "drill")  # ended before its first result

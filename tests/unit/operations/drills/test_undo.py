@@ -25,7 +25,7 @@ def answer(monkeypatch: pytest.MonkeyPatch, stopped: Answer, ended: Answer) -> N
     )
 
 
-def test_the_end_is_repeated_if_it_has_failed(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_undo_ends_the_fault_again_and_reports_a_failure(monkeypatch: pytest.MonkeyPatch) -> None:
     good, gone = Answer("db1", 0, "", ""), Answer("db1", 5, "", "Unit cluster-drill.service not loaded.")
     answer(monkeypatch, gone, good)
     undo.end(WORKSPACE, STEP)
@@ -46,7 +46,9 @@ def test_the_guard_prints_what_it_could_not_undo(
     assert "db1: the fault did not end (umount failed: busy)" in capsys.readouterr().err
 
 
-def test_a_guard_keeps_the_reason(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_guard_reports_a_failed_undo_once_with_its_reason(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
     monkeypatch.setattr(guard, "SECONDS", -1)
     answer(monkeypatch, Answer("db1", 0, "", ""), Answer("db1", 1, "", "umount failed: busy\n"))
     watcher = Guard(WORKSPACE, tmp_path / "log")

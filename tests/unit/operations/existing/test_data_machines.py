@@ -1,4 +1,4 @@
-"""A database on existing machines does not start empty because all its machines were exchanged."""
+"""If all machines of a database (`provider: existing`) were replaced, it does not silently start empty."""
 
 from collections.abc import Sequence
 from pathlib import Path
@@ -52,12 +52,12 @@ def test_the_user_can_start_empty() -> None:
     assert check_databases(workspace(NEW, 4), dict.fromkeys(NEW, EMPTY)) == ()
 
 
-def test_the_record_follows_the_data() -> None:
+def test_the_record_of_machines_with_data_is_updated_when_nodes_change() -> None:
     nodes = ("db3", "db4", "db5")
     check_databases(workspace(nodes, 3), {"db3": JOINED, "db4": EMPTY, "db5": EMPTY})
     data_machines.remember(workspace(nodes, 3), nodes)
     assert list(data_machines.stored(workspace(nodes, 3))["main"]) == list(nodes)
 
 
-def test_reinstalled_machines_have_nothing_to_leave_behind() -> None:
+def test_a_database_can_start_empty_on_its_reinstalled_machines() -> None:
     assert check_databases(workspace(OLD, 1), dict.fromkeys(OLD, EMPTY)) == ()

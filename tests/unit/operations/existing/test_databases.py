@@ -1,4 +1,4 @@
-"""Databases that existed before the cluster are used, or are a reason to stop, and never lost."""
+"""A database that existed before the cluster is never lost: `up` either uses its data or stops."""
 
 from pathlib import Path
 from typing import Any
@@ -29,7 +29,7 @@ def used(**more: Any) -> dict[str, Any]:
 
 
 def joined(**more: Any) -> dict[str, Any]:
-    """Return a node of a database that cluster created."""
+    """Return a node of a database that `cluster` created."""
     return ROOM | {"engine": "mariadb", "running": True, "joined": True, "group": "", "problem": ""} | more
 
 
@@ -56,7 +56,7 @@ def test_new_and_running_databases_need_no_consent() -> None:
     assert check_databases(topology(), {"db1": joined(), "db2": joined(), "db3": ROOM}) == []
 
 
-def test_a_database_does_not_start_empty_while_nodes_it_left_have_its_data() -> None:
+def test_a_database_does_not_start_empty_while_its_former_nodes_have_its_data() -> None:
     """The load balancers would send all writes to the empty database, and a lab would delete the old nodes."""
     blank = dict.fromkeys(("db1", "db2", "db3"), ROOM)
     assert "db4 has the data" in refusal(blank | {"db4": joined()}, spares=["db4"])
@@ -71,7 +71,7 @@ def test_a_database_does_not_start_empty_while_nodes_it_left_have_its_data() -> 
 
 
 def test_an_interrupted_first_run_can_continue() -> None:
-    """The nodes of one Galera group have the same data, with or without the accounts of cluster."""
+    """The nodes of one Galera group have the same data, with or without the accounts of `cluster`."""
     begun = used(group=GROUP, configured=True)
     assert len(check_databases(topology(), {"db1": begun, "db2": begun})) == 1
     assert check_databases(topology(), {"db1": joined(group=GROUP), "db2": used(group=GROUP)}) == []
@@ -109,14 +109,14 @@ def test_a_full_disk_is_found_before_anything_is_changed() -> None:
     assert "db3 has 2 MB free" in refusal({"db1": joined(bytes=10**9), "db3": ROOM | {"free": 2_000_000}})
 
 
-def test_galera_does_not_replicate_all_tables() -> None:
-    """A MyISAM table is copied once; the user learns that later writes to it are not."""
+def test_tables_that_galera_does_not_replicate_are_named() -> None:
+    """A MyISAM table is copied once. The user is told that later writes to it are not replicated."""
     found = {"db1": used(local=["shop.old"])}
     assert "shop.old" in check_databases(topology(), found)[0].text
     assert "shop.old" not in check_databases(topology(mode="replication"), found)[0].text
 
 
-def test_mysql_copies_no_rows_of_other_tables_than_innodb() -> None:
+def test_non_innodb_tables_are_refused_because_mysql_does_not_copy_their_rows() -> None:
     found = {"db1": used(engine="mysql", local=[f"shop.t{i}" for i in range(7)])}
     error = refusal(found, engine="mysql", mode="group_replication")
     assert "shop.t4 and 2 more" in error
@@ -150,7 +150,7 @@ def test_the_space_of_an_incomplete_copy_counts_as_free(tmp_path: Path, monkeypa
     assert on_node.report()["free"] == 107
 
 
-def test_a_running_galera_group_of_others_is_not_broken() -> None:
+def test_a_foreign_galera_group_is_refused_while_it_runs() -> None:
     """Servers that are stopped can form their group again with other settings."""
     error = refusal({name: used(group=GROUP) for name in ("db1", "db2", "db3")})
     assert "db1, db2 and db3 are a Galera group in use" in error

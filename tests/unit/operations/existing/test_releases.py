@@ -1,4 +1,4 @@
-"""Releases on which the cluster can be set up."""
+"""Checks of the operating system and MariaDB releases on existing machines."""
 
 import pytest
 

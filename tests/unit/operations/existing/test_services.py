@@ -68,7 +68,7 @@ def test_nothing_is_replaced_on_a_newly_installed_machine(found: Found) -> None:
 
 
 def test_a_replaced_configuration_is_reported_with_port_and_files(found: Found) -> None:
-    """One sentence names the service and the reason, another one the way to keep it."""
+    """The first line names the service and the reason. The second line says how to keep the service."""
     config = "/etc/haproxy/haproxy.cfg"
     (only,) = found("lb", sockets=[socket(8080, "haproxy")], configs={"haproxy": config}, units={"haproxy": True})
     assert (only.ports, only.files, only.asks) == ((8080,), (config,), True)
@@ -79,7 +79,7 @@ def test_a_replaced_configuration_is_reported_with_port_and_files(found: Found) 
 
 
 def test_enabled_sites_are_reported(found: Found) -> None:
-    """nginx.conf may be as packaged, and still the sites are no longer included."""
+    """Enabled sites would no longer be included, so they are reported even if nginx.conf is unmodified."""
     site = "/etc/nginx/sites-enabled/blog"
     (only,) = found("app", sockets=[socket(80, "nginx")], sites={"nginx": [site]}, units={"nginx": True})
     assert (only.stage, only.files) == ("web", (site,))
@@ -99,14 +99,14 @@ def test_the_firewall_closes_ports_that_are_not_declared(found: Found) -> None:
 
 
 def test_a_service_on_a_port_of_the_cluster_is_stopped(found: Found) -> None:
-    """It is stopped before the cluster's service is configured, and named once."""
+    """The service is reported only once. It is stopped before the cluster's own service is configured."""
     (only,) = found("lb", sockets=[socket(80, "nginx")], units={"nginx": True})
     assert only.stop_for_port == ("nginx.service", "/etc/haproxy/haproxy.cfg")
     assert "needs port 80" in only.consequence
 
 
 def test_consent_is_remembered(found: Found) -> None:
-    """The node remembers the keys of an accepted run."""
+    """The node stores the key of each replacement that the user has accepted."""
     sockets = [socket(5432, "postgresql@15-main")]
     (only,) = found("lb", sockets=sockets)
     assert not found("lb", sockets=sockets, accepted=[only.key])
@@ -120,7 +120,7 @@ def test_replaced_time_settings_need_no_consent(found: Found) -> None:
 
 
 def test_without_consent_nothing_is_replaced(found: Found) -> None:
-    """The error has its own exit code, and covers what was not part of an earlier consent."""
+    """The error has its own exit code. It lists only the services that the user has not accepted yet."""
     first, second = found("lb", sockets=[socket(5432, "postgresql"), socket(25, "postfix")])
     with pytest.raises(ServicesInUseError, match="2 services in use") as refused:
         require(Consent(), [first, second])
@@ -131,7 +131,7 @@ def test_without_consent_nothing_is_replaced(found: Found) -> None:
     require(Consent(everything=True), [first, second])
 
 
-def test_the_port_of_a_database_that_the_topology_does_not_have(found: Found) -> None:
-    """The firewall would close it, as every other port."""
+def test_the_port_of_an_undeclared_database_is_reported_as_closed(found: Found) -> None:
+    """The firewall would close this port like any other undeclared port."""
     (closed,) = found("app", sockets=[socket(3306, "mariadb", process="mariadbd")])
     assert "can no longer be reached on port 3306" in closed.consequence

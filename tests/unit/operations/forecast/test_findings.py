@@ -46,7 +46,7 @@ TWO_WEEKS = 14 * BLOCKS_A_DAY
 
 
 def answer(rows: dict[str, list[float]], limit: float = 100.0) -> Outcome:
-    """Return the answer of a Prometheus with one disk of each node, oldest value first, and no other data."""
+    """Return a Prometheus response that has only one disk per node. `rows` has its usage, oldest value first."""
     used, limits = [], []
     for node, values in rows.items():
         labels = {"instance": node, "mountpoint": "/"}

@@ -1,6 +1,6 @@
-"""Forecasts of generated series with a known future find the planted trend, and no other.
+"""On generated series whose future is known, forecasts find the real trend and no false one.
 
-A series has a value every quarter of an hour, with noise. The forecast gets its first days, in blocks.
+A series has a value every quarter of an hour, with noise. The forecast sees only the first days, in blocks.
 CLUSTER_SEEDS: number of series of each kind (20 by default, and 200 for docs/explanation/figures.md).
 """
 
@@ -34,7 +34,7 @@ Kind = Callable[[random.Random], Iterator[float]]
 
 
 def clock() -> Iterator[float]:
-    """Return the days since the start, in quarters of an hour."""
+    """Return the time since the start in days, in steps of a quarter of an hour."""
     return (quarter / DAY for quarter in range(DAYS * DAY + AHEAD * IN_BLOCK))
 
 
@@ -106,7 +106,7 @@ def rotated(chance: random.Random) -> Iterator[float]:
 
 
 def emptying(chance: random.Random) -> Iterator[float]:
-    """Return growth that slows down."""
+    """Return a linear decline with noise."""
     by = slope(chance)
     return (95 - by * day + chance.gauss(0, 1) for day in clock())
 
@@ -162,7 +162,7 @@ def generated(kind: Kind, seed: int, days: int = DAYS) -> tuple[Values, float]:
 
 
 def with_gaps(values: Values, seed: int) -> Values:
-    """Return the same series without a day and a half and some other blocks."""
+    """Return the same series with gaps: one of a day and a half, and a few single blocks."""
     chance = random.Random(seed)
     begin = chance.randrange(6, len(values) - 15)
     return [
@@ -176,7 +176,7 @@ def seeds() -> range:
 
 
 @pytest.mark.parametrize("kind", [noisy, cyclic, wandering, weekly])
-def test_the_real_time_is_in_the_interval(kind: Kind) -> None:
+def test_the_limit_is_reached_within_the_predicted_interval(kind: Kind) -> None:
     tally = Tally()
     for seed in seeds():
         values, true = generated(kind, seed)
@@ -198,7 +198,7 @@ def test_there_are_hardly_any_false_alarms(kind: Kind, days: int) -> None:
 
 
 def test_linear_growth_is_predicted_exactly() -> None:
-    values: Values = [0.4 + 0.004 * block for block in range(DAYS * BLOCKS_A_DAY)]  # 1 in block 150, 66 from now
+    values: Values = [0.4 + 0.004 * block for block in range(DAYS * BLOCKS_A_DAY)]  # reaches 1 in 66 more blocks
     state, found = state_and_trend(values, AHEAD)
     assert state == RUNS_OUT
     assert found is not None

@@ -129,7 +129,7 @@ def test_journals_are_merged_and_unreachable_nodes_are_reported(monkeypatch: pyt
     assert caught.value.code == Exit.UNREACHABLE
 
 
-def test_an_end_and_follow_exclude_each_other(tmp_path: Path) -> None:
+def test_until_conflicts_with_follow(tmp_path: Path) -> None:
     from cluster_cli.commands.logs import command
 
     done = CliRunner().invoke(command, ["-C", str(tmp_path), "-f", "--until", "now"], obj=SimpleNamespace(json=0))

@@ -171,7 +171,7 @@ def test_a_command_takes_a_database_or_all_databases_of_a_site():
         named_sites(TOPOLOGY, "north")
 
 
-def test_validation_does_not_warn_about_what_a_second_site_takes_over():
+def test_validation_does_not_warn_about_services_that_a_second_site_can_take_over():
     assert not [risk for risk in site_risks(TOPOLOGY) if risk.service.startswith(("database", "load balancer"))]
 
 

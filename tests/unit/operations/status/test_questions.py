@@ -1,4 +1,4 @@
-"""Output of commands on nodes, and the status document from it."""
+"""The status document is built from the output of commands on the nodes."""
 
 import subprocess
 from ipaddress import IPv4Address
@@ -126,7 +126,7 @@ def test_each_node_is_queried_for_its_own_services() -> None:
     assert inventory.host("lb1").address == str(IPv4Address("10.0.0.11"))
 
 
-def test_a_drained_server_is_a_problem_unless_the_topology_says_so() -> None:
+def test_a_drained_server_is_a_problem_unless_the_topology_drains_it() -> None:
     """An interrupted upgrade can leave a server without requests."""
     status = document(answers(web="DRAIN"))
     assert status["problems"] == [
@@ -140,7 +140,7 @@ def test_a_drained_server_is_a_problem_unless_the_topology_says_so() -> None:
     assert not document(answers(web="MAINT"))["healthy"]
 
 
-def test_drained_servers_of_nginx(tmp_path: Path) -> None:
+def test_drained_servers_are_read_from_the_nginx_configuration(tmp_path: Path) -> None:
     topology = parse(
         TEXT.replace("edge:", "edge:\n    engine: nginx")
         .replace("web1: {}", "web1: {drained: true}, web2: {}")

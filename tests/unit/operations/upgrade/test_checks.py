@@ -1,4 +1,4 @@
-"""A changed node has as much time as it needs, while it makes progress."""
+"""The wait for a changed node does not time out as long as the node makes progress."""
 
 from itertools import count
 from types import SimpleNamespace

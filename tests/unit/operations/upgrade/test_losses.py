@@ -1,4 +1,4 @@
-"""No command deletes the last tested backups, or other data without naming it."""
+"""No command deletes the last tested backups. Any other data is named before it is deleted."""
 
 from typing import Any
 
@@ -26,13 +26,13 @@ def state(first: Any, second: Any, *down: str) -> dict[str, Any]:
     [(TESTED, []), (UNTESTED, ["main"]), (NONE, ["main"])],
 )
 def test_only_tested_backups_of_other_nodes_count(second: Any, lost: list[str]) -> None:
-    """Two backup nodes do not copy each other: a new one is empty."""
+    """Backup nodes do not copy backups from each other, so a new one starts empty."""
     assert only_backups(state(TESTED, second), "web1") == lost
 
 
 def test_a_node_without_backups_loses_none() -> None:
     assert only_backups(state(NONE, NONE), "web1") == []
-    assert only_backups(state(NONE, NONE, "web1"), "web1") == ["main"]  # unknown
+    assert only_backups(state(NONE, NONE, "web1"), "web1") == ["main"]  # web1 is down, so it might have some
     assert only_backups(state(TESTED, TESTED), "db1") == []
 
 

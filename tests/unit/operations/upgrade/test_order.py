@@ -1,4 +1,4 @@
-"""Nodes that take writes or hold a virtual IP are the last ones of their group."""
+"""Within a service, nodes that take writes or hold a virtual IP are upgraded last."""
 
 from cluster_cli.operations.upgrade.order import effects, in_order
 from cluster_cli.render.load import parse
@@ -24,7 +24,7 @@ def test_effects_on_clients_are_listed() -> None:
 
 
 def test_clients_of_a_single_node_are_interrupted() -> None:
-    """Nothing takes over if clients connect to a node itself."""
+    """No other node takes over if clients connect directly to a node."""
     topology = parse("""\
 name: plain
 provider: podman

@@ -1,4 +1,4 @@
-"""A lost connection is no failed installation: the node continues, and the request is repeated."""
+"""A lost connection does not fail an installation: the node keeps installing, and the request is repeated."""
 
 from types import SimpleNamespace
 from typing import Any, cast
@@ -14,7 +14,7 @@ HOST = cast(Host, SimpleNamespace(name="web1"))
 
 
 def answer(monkeypatch: pytest.MonkeyPatch, *codes: int) -> list[str]:
-    """Let SSH return these exit codes. Return the commands that it gets."""
+    """Make SSH return these exit codes. Return a list that records the commands."""
     found, commands = iter(codes), []
 
     def run(_: Host, command: str, **__: Any) -> ssh.Answer:

@@ -43,7 +43,7 @@ def test_a_needed_node_is_refused(node: str, down: list[str], why: str) -> None:
 
 
 def test_servers_can_have_other_names_than_their_nodes() -> None:
-    """All servers of an adopted topology have names of their own. One outside of the cluster counts, too."""
+    """In an adopted topology, all servers have their own names. A server outside the cluster counts, too."""
     text = (ROOT / "inventories/three-tier/topology.yml").read_text()
     named = "servers: {app1: {node: web1}, app2: {node: web2}}"
     for servers, why in [

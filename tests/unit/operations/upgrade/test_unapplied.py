@@ -22,7 +22,7 @@ def test_only_a_complete_run_applies_all_edits(tmp_path: Path, monkeypatch: pyte
     file = tmp_path / "topology.yml"
     file.write_text((ROOT / "inventories/lab/topology.yml").read_text())
     workspace = Workspace.open(tmp_path)
-    assert not has_unapplied_changes(workspace)  # unknown
+    assert not has_unapplied_changes(workspace)  # there is no earlier run to compare with
     run(workspace, "1")
     assert not has_unapplied_changes(workspace)
     file.write_text(file.read_text() + "# edited\n")

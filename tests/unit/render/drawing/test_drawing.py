@@ -44,7 +44,7 @@ def test_nothing_overlaps_and_cards_stay_in_their_boxes(webs: int, balancers: in
         assert layer.box.bottom <= layout.height
 
 
-def test_clients_are_on_top_and_unreached_services_at_the_side() -> None:
+def test_clients_are_on_top_and_services_off_their_path_are_at_the_side() -> None:
     layout = place(picture())
     assert [next(iter(layer.items)) for layer in layout.layers] == [CLIENTS, "10.0.9.1", "lb1", "web1"]
     assert [layer.title for layer in layout.aside] == ["Time"]

@@ -1,4 +1,4 @@
-"""A new node gets the tasks and the common settings of a similar one."""
+"""A new node gets the services of a similar node, and those of its settings that are not machine-specific."""
 
 import pytest
 
@@ -78,7 +78,7 @@ def test_a_node_without_a_similar_one_is_only_in_nodes() -> None:
         ),
     ],
 )
-def test_a_range_continues(settings: dict[str, str], expected: str) -> None:
+def test_a_range_is_extended_if_the_new_node_fits_into_it(settings: dict[str, str], expected: str) -> None:
     after = add(RANGE, "web4", "web2", settings, at_end=False)
     assert f"nodes: {expected}\n" in after
     assert 'web: {shop: {nodes: ["web[1:4]"]}}' in after
@@ -91,7 +91,7 @@ def test_a_name_that_does_not_continue_the_range_stands_alone() -> None:
     assert 'nodes: ["web[1:3]", api1]' in after
 
 
-def test_maps_by_node_are_copied() -> None:
+def test_entries_of_maps_keyed_by_node_are_copied() -> None:
     text = "name: s\nprovider: podman\nnodes: {d1: {}, d2: {}, s1: {}}\ndatabases:\n  m:\n    mode: replication\n"
     text += "    nodes: [d1, d2]\n    standby:\n      s1: 1h # late\n"
     assert "      s1: 1h # late\n      s2: 1h\n" in add(text, "s2", "s1", {}, at_end=True)

@@ -59,7 +59,7 @@ def test_a_node_is_removed_everywhere() -> None:
     assert "  # the new one\n\n  # databases\n" in after  # comments on their own lines stay
     assert topology.load_balancers["edge"].backends["api"].server_names == ("one",)
     assert topology.load_balancers["edge"].backends["shop"].backup == ()
-    assert "firewall" not in after  # an opening without nodes would be for all nodes
+    assert "firewall" not in after  # a rule without `nodes` would open the port on all nodes
 
 
 def test_a_preference_is_removed() -> None:
@@ -90,7 +90,7 @@ def test_ranges_in_settings_are_split_too() -> None:
     assert 'web[3:5]: {address: 10.0.0.23, ssh: {host: "192.0.2.1:[2203:2205]"}}' in after
 
 
-def test_a_service_without_nodes_is_refused() -> None:
+def test_the_only_node_of_a_service_cannot_be_removed() -> None:
     text = SHOP.replace("*pool", "[web3]").replace("backup: [web3]", "balance: source")
     with pytest.raises(ClusterError) as caught:
         remove(text, "web3")
@@ -126,7 +126,7 @@ def test_the_last_entry_of_an_optional_list_is_removed() -> None:
     assert "accounts: {shop: {}}" in after
 
 
-def test_a_node_that_alone_is_on_a_network_is_kept() -> None:
+def test_the_only_node_of_a_network_cannot_be_removed() -> None:
     """Without `nodes`, all nodes would be on the network."""
     text = LOCKS.replace("network: {", "networks: {storage: {subnet: 10.1.0.0/24, nodes: [n4]}}\nnetwork: {")
     with pytest.raises(ClusterError, match="n4 cannot be removed"):

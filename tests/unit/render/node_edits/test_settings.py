@@ -1,4 +1,4 @@
-"""A setting of one node changes, and no other text."""
+"""Changing a setting of one node leaves all other text as it is."""
 
 import pytest
 
@@ -44,6 +44,6 @@ def test_an_alias_is_merged() -> None:
     assert parse(HEAD + changed).nodes["a"].site == "r"
 
 
-def test_a_node_with_only_this_setting_stays() -> None:
+def test_a_node_is_kept_when_its_only_setting_is_removed() -> None:
     text = "nodes:\n  a:\n    drained: true # broken disk\n  b: {}\n"
     assert remove_value(text, "a", "drained") == "nodes:\n  a: {} # broken disk\n  b: {}\n"

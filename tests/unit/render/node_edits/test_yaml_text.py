@@ -1,4 +1,4 @@
-"""Entries of maps and lists change alone, in every style."""
+"""In every YAML style, adding or removing an entry of a map or list leaves the other entries as they are."""
 
 import pytest
 

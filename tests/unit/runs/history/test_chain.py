@@ -1,4 +1,4 @@
-"""The history: new records, interrupted writes, and manipulations."""
+"""The history: new records, interrupted writes, and tampering."""
 
 import json
 from collections.abc import Callable
@@ -110,7 +110,7 @@ def test_only_a_missing_run_that_was_not_pruned_is_a_fault(state: Path) -> None:
     assert check(state).fault is None
 
 
-def test_a_killed_run_is_reported_and_no_fault(state: Path) -> None:
+def test_a_killed_run_is_reported_as_unfinished_but_is_not_a_fault(state: Path) -> None:
     run(state, "killed", ends=False)
     run(state, "after")
     verdict = check(state)

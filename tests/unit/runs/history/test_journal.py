@@ -1,4 +1,4 @@
-"""The journal: complete and counted events, and its content after a kill."""
+"""The journal: which events are written in full, which are only counted, and what is left after a kill."""
 
 import json
 import stat
@@ -64,7 +64,7 @@ def test_the_next_task_closes_the_one_before(tmp_path: Path) -> None:
     assert summaries == [("one", 1.0), ("two", 0.0)]
 
 
-def test_a_rescued_failure_says_so(tmp_path: Path) -> None:
+def test_a_rescued_failure_is_marked_as_ignored(tmp_path: Path) -> None:
     record = journal_of(tmp_path / "j", ended("web1", "failed", message="no", ignored=True))[0]
     assert record["ignored"] is True
 

@@ -32,7 +32,7 @@ monitoring: {nodes: [mon1, mon2]}
 
 
 def past(state: Path, day: int, verb: str, code: int | None, **arguments: object) -> str:
-    """Return a run on that day of May. Without a code, it has no end."""
+    """Create a run on this day of May, and return its name. If `code` is None, the run never ended."""
     folder = rundir.create(state, verb, datetime(2026, 5, day, tzinfo=UTC))
     who = {"who": "eva@desk", "login": "eva"}
     chain.add(chain.history_path(state), "started", {"run": folder.name, **who, "args": arguments})
@@ -48,14 +48,14 @@ def past(state: Path, day: int, verb: str, code: int | None, **arguments: object
 
 
 def kept(place: Path, rows: list[dict[str, Any]], reader: Path) -> list[dict[str, Any]]:
-    """Return the stored runs of a node after these files."""
+    """Send `rows` to a simulated node, and return the runs that it then has in the file `place`."""
     script = program(rows, str(place), str(reader))
     subprocess.run([sys.executable, "-I", "-"], input=script, text=True, check=True)
     found: list[dict[str, Any]] = json.loads(place.read_text()) if place.exists() else []
     return found
 
 
-def test_a_row_has_what_is_shown_and_no_argument_but_the_database(tmp_path: Path) -> None:
+def test_a_row_has_the_displayed_fields_and_omits_all_arguments_except_the_database(tmp_path: Path) -> None:
     name = past(tmp_path, 4, "restore", 0, database="main", pattern="delete from accounts where mail = 'x'")
     chain.add(
         chain.history_path(tmp_path), "started", {"run": "20260505T000000Z-secrets-show-abcdef"}
@@ -88,7 +88,7 @@ def test_every_exit_code_has_a_text_and_a_colour(code: Exit) -> None:
     assert tone(result(code)) == ("ok" if good else "warn" if code == Exit.INTERRUPTED else "bad")
 
 
-def test_a_node_keeps_the_newest_of_all_control_machines(tmp_path: Path) -> None:
+def test_a_node_keeps_the_newest_runs_from_all_control_machines(tmp_path: Path) -> None:
     place, reader = tmp_path / "runs.json", tmp_path / "reader"
     rows = [{"run": f"202605{day:02d}T000000Z-up-000000", "n": 1} for day in range(1, 31)]
     assert kept(place, rows[:3], reader) == []  # no program there would read it

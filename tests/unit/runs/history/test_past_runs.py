@@ -59,7 +59,7 @@ def test_a_row_describes_a_run(tmp_path: Path) -> None:
     }
 
 
-def test_the_history_has_the_user_of_removed_run_directories(tmp_path: Path) -> None:
+def test_the_history_still_names_the_user_after_a_run_directory_is_removed(tmp_path: Path) -> None:
     name = "20260504T000000Z-trust-abcdef"
     who = {"who": "root@desk", "login": "eva", "from": "192.0.2.7", "terminal": "/dev/pts/3"}
     chain.add(chain.history_path(tmp_path), "started", {"run": name, **who, "topology_sha256": "ab"})

@@ -50,7 +50,7 @@ def test_receipt_puts_the_longest_first_with_its_share() -> None:
     assert rows == [("stage", "web", 0.8), ("stage", "ntp", 0.2), ("task", "web : a", 0.6)]
 
 
-def test_receipt_of_a_run_that_never_ended_or_began() -> None:
+def test_a_receipt_can_be_made_for_an_unfinished_or_empty_run() -> None:
     assert receipt_rows([stage("web", 4)])[0].share == 1.0
     assert receipt_rows([]) == []
 

@@ -31,7 +31,7 @@ def write(path: Path, text: str) -> None:
 
 @pytest.fixture
 def changes(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Callable[[str, Path], bool]:
-    """Return a function that tells whether another content of a file of the same size changes the role."""
+    """Return a function that edits a file, keeping its size, and tells whether the role's digest changed."""
     monkeypatch.setenv("XDG_STATE_HOME", str(tmp_path / "state"))
     path = tmp_path / "cluster/topology.yml"
 
@@ -64,7 +64,7 @@ def test_new_pages_are_copied(tmp_path: Path, changes: Callable[[str, Path], boo
 
 
 def test_a_certificate_can_be_a_link(tmp_path: Path) -> None:
-    """Programs that renew certificates replace the target."""
+    """Programs that renew certificates replace the target of the link."""
     renewed, link = tmp_path / "live/shop.pem", tmp_path / "cluster/shop.pem"
     write(renewed, "old")
     link.parent.mkdir()

@@ -1,4 +1,4 @@
-"""A playbook of the user runs again if anything has changed that it uses."""
+"""A user's playbook runs again if anything that it uses has changed."""
 
 from pathlib import Path
 
@@ -42,7 +42,7 @@ def shop(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     return tmp_path / "shop"
 
 
-def test_changes_of_its_files(shop: Path) -> None:
+def test_only_changes_of_files_that_the_playbook_uses_count(shop: Path) -> None:
     before, used = digests(shop), set(FILES) - {"topology.yml", "notes.txt", "access.jsonl"}
     for name in FILES.keys() - {"topology.yml"}:
         (shop / name).write_text(FILES[name] + "\n# changed\n")
@@ -53,7 +53,7 @@ def test_changes_of_its_files(shop: Path) -> None:
 
 
 def test_changes_of_the_topology(shop: Path) -> None:
-    """Only groups and used variables count, and those of other nodes only if it can use them."""
+    """Only groups and used variables count. Those of other nodes count only if the playbook can read them."""
     before, path = digests(shop), shop / "topology.yml"
     path.write_text(FILES["topology.yml"] + "system: {timezone: Europe/Athens}\n")
     assert digests(shop) == before
@@ -65,7 +65,7 @@ def test_changes_of_the_topology(shop: Path) -> None:
     assert not {*digests(shop).values()} & {*before.values()}
 
 
-def test_changes_of_secrets(shop: Path) -> None:
+def test_changed_secrets_count_only_if_the_playbook_looks_up_a_secret(shop: Path) -> None:
     assert digests(shop, b"new") == digests(shop)
     (shop / "ansible/roles/app/templates/app.j2").write_text("{{ lookup('cluster.core.secret', 'app') }}")
     assert digests(shop, b"new") != digests(shop)
@@ -86,7 +86,7 @@ def test_changes_of_secrets(shop: Path) -> None:
     ],
 )
 def test_a_playbook_with_unknown_inputs_always_runs(shop: Path, source: str, changed: str) -> None:
-    """A playbook whose path is not known always runs."""
+    """A playbook always runs if the path of a file that it uses cannot be determined."""
     file = shop / (changed or "notes.txt")
     file.parent.mkdir(parents=True, exist_ok=True)
     file.write_text("old")

@@ -41,7 +41,7 @@ def test_a_record_counts_while_the_node_is_as_it_was(changes, why):
 
 
 def test_a_changed_variable_applies_its_role():
-    """If other roles use it, these are applied, too."""
+    """If other roles depend on the changed role, all roles are applied."""
     assert needed(NODE, INPUTS | {"haproxy": "y"}, known(answer())) == ("haproxy",)
     assert needed(NODE, INPUTS | {"certificates": "y"}, known(answer())) == NODE.groups
 

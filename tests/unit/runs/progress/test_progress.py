@@ -134,7 +134,7 @@ def test_live_shows_verification() -> None:
     shown = screen([*BASE, *TESTS])
     assert "1 passed  1 failed" in shown
     assert "web2  web : test_answers" in shown
-    assert "connection refused" not in shown  # the cause follows
+    assert "connection refused" not in shown  # the cause is printed later
 
 
 @pytest.mark.parametrize("width", [1, 2, 5, 20, 37])
@@ -251,7 +251,7 @@ def test_for_stderr_keeps_to_lines_on_a_dumb_terminal(monkeypatch: pytest.Monkey
 
 
 def test_a_node_of_two_roles_is_waited_for_once() -> None:
-    """The line names each node once, and counts those without room."""
+    """The line names each node once, and only counts the nodes that do not fit."""
     nodes = [f"node{i}" for i in range(9)]
     begun: list[Event] = [STARTED, StageStarted("web", "Web servers"), TaskStarted("web", "web", "Install nginx")]
     wide, narrow = (screen(begun, width, stage_nodes={"web": nodes * 2}) for width in (120, 60))

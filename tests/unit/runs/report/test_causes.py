@@ -55,7 +55,7 @@ def test_equal_failures_of_several_nodes_are_one_finding() -> None:
 
 
 def test_checks_that_explain_others_exist() -> None:
-    """The texts that identify causes are still those of checks."""
+    """Each text that identifies a cause still occurs in a check."""
     names = " ".join(path.read_text().replace("_", " ") for path in CHECKS.glob("*/test_*.py"))
     assert [words for words in DEEPEST if words not in names] == []
 

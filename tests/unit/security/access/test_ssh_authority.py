@@ -150,7 +150,7 @@ def test_invalid_keys_are_refused(authority: str) -> None:
         public_line("nonsense", "")
 
 
-def test_a_certificate_for_every_name_is_refused(authority: str, public: str) -> None:
+def test_a_certificate_without_principals_is_refused(authority: str, public: str) -> None:
     with pytest.raises(ClusterError, match="must have a name"):
         sign(authority, public, host_terms([], days=90), "host db1", NOW)
 

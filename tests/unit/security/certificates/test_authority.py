@@ -35,7 +35,7 @@ KEY = ec.generate_private_key(ec.SECP256R1())
 
 
 def request(key: ec.EllipticCurvePrivateKey = KEY) -> str:
-    """Return a signing request of a node, which asks for a name that it does not get."""
+    """Return a node's signing request. It asks for a name that the node must not get."""
     builder = x509.CertificateSigningRequestBuilder().subject_name(x509.Name([]))
     builder = builder.add_extension(
         x509.SubjectAlternativeName([x509.DNSName("evil.example.com")]), critical=False
@@ -100,7 +100,7 @@ def test_openssl_refuses_what_the_issuing_authority_may_not_certify(
     assert "permitted subtree violation" in openssl_verifies(outside, root, tmp_path)
 
 
-def test_openssl_refuses_addresses_outside(issuing: Authority, root: Authority, tmp_path: Path) -> None:
+def test_openssl_refuses_addresses_outside_the_scope(issuing: Authority, root: Authority, tmp_path: Path) -> None:
     outside = sign(issuing, request(), Terms(frozenset(), frozenset({"10.0.1.1"}), "server", 90 * DAY), NOW)
     assert "permitted subtree violation" in openssl_verifies(outside, root, tmp_path)
 
@@ -111,7 +111,9 @@ def test_an_issuing_authority_cannot_create_another(issuing: Authority, root: Au
     assert "path length constraint exceeded" in openssl_verifies(below, root, tmp_path)
 
 
-def test_a_certificate_has_the_requested_terms_and_not_those_of_the_node(chain: str, issuing: Authority) -> None:
+def test_a_certificate_has_the_given_terms_and_ignores_what_the_node_asks_for(
+    chain: str, issuing: Authority
+) -> None:
     certificate, above = read_chain(chain)
     description = describe(certificate)
     assert (description.names, description.addresses, description.usage) == (

@@ -23,7 +23,7 @@ def certificate() -> tuple[x509.Certificate, list[x509.Certificate]]:
     return found, above
 
 
-def test_a_browser_certificate_has_its_owner_and_an_end() -> None:
+def test_a_browser_certificate_names_its_owner_and_expires() -> None:
     found, above = certificate()
     assert common_name(found.subject) == "browser of anna@desk"
     assert describe(found).usage == "client"

@@ -1,4 +1,4 @@
-"""Certificates of the operator: errors come before any change."""
+"""Certificates that the operator supplies: their errors are reported before any change."""
 
 from datetime import UTC, datetime, timedelta
 from pathlib import Path

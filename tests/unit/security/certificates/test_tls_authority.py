@@ -59,7 +59,7 @@ def test_a_renewal_keeps_the_root(authority: TlsAuthority) -> None:
 
 
 def test_the_authority_issues_while_the_root_key_is_offline(authority: TlsAuthority, root_file: Path) -> None:
-    """In the last third of its lifetime, it cannot be renewed, and is still used."""
+    """The issuing authority cannot be renewed then, so it stays in use in the last third of its lifetime."""
     assert authority.secrets.names() == [TLS_ISSUING]
     assert authority.root_key_is_offline()
     assert authority.issuing().key
@@ -95,7 +95,7 @@ def test_the_warning_asks_for_the_root_key_only_if_it_is_offline(
 def test_the_root_can_be_replaced_two_years_before_it_expires(
     authority: TlsAuthority, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """The next step in the warning creates a new root."""
+    """Following the advice of the warning creates a new root."""
     old = authority.issuing().root
     monkeypatch.setattr(tls_authority, "now", lambda: NOW + ROOT_LIFE - ISSUING_LIFE - timedelta(days=1))
     assert authority.root_warning() == ""

@@ -22,7 +22,7 @@ LAB = PLAIN + "provider: podman\ntime: {servers: [a]}\n"
 def test_declared_secrets_have_a_description_a_generator_and_a_use(known: SecretDeclaration) -> None:
     assert known.what
     assert not known.what.endswith(".")
-    assert len(known.make()) >= 32  # the longest password that MySQL accepts for its source
+    assert len(known.make()) >= 32  # the longest password that MySQL accepts for a replication source
     assert known.make() != known.make()
     assert set(known.stages) <= {stage.name for stage in STAGES}
     assert known.stages or known.fixed

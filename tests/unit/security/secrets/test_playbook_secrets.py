@@ -30,7 +30,7 @@ def paths(shop: Path) -> ClusterPaths:
     return ClusterPaths(shop / "topology.yml", "shop")
 
 
-def test_encrypted_values_are_known(shop: Path) -> None:
+def test_encrypted_values_are_found_in_whole_files_and_inline(shop: Path) -> None:
     key, topology = VaultKey.of("shop").existing_or_new(), load(shop / "topology.yml")
     inline = encrypt(b"inline-token", key).decode().replace("\n", "\n    ")
     (shop / "group_vars/all/vault.yml").write_bytes(encrypt(b"token: whole-file\nlist: [{key: nested}]\n", key))

@@ -57,7 +57,7 @@ def test_several_secrets_are_replaced(secrets: list[str], between: str) -> None:
     assert not any(secret in part for secret in secrets for part in left)
 
 
-def test_lines_of_a_key_are_replaced_but_not_its_borders() -> None:
+def test_lines_of_a_key_are_replaced_except_its_begin_and_end_lines() -> None:
     key = ssh_private_key()
     lines = key.splitlines()
     redacted = Redactor({"authority": [key]})("\n".join(f"+    {line}" for line in lines))

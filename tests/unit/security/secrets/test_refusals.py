@@ -77,7 +77,7 @@ def test_a_run_without_its_secrets_stops_before_any_change(
     assert not key.with_name("vault-key.new").exists()
 
 
-def test_a_run_with_its_secrets_continues(folder: Path) -> None:
+def test_a_run_with_readable_secrets_continues(folder: Path) -> None:
     done = run("up", folder)
     assert "podman" in done.stderr  # the next step needs the engine
 

@@ -1,4 +1,4 @@
-"""A new key for the secrets: after a kill at any point, they are readable, and the next call finishes."""
+"""If rekeying is killed at any point, the secrets stay readable, and the next call finishes the job."""
 
 import os
 from collections.abc import Iterator
@@ -54,7 +54,7 @@ def test_rekey_keeps_the_values_and_disables_the_old_key(secrets: Secrets, confi
 
 
 def test_other_files_with_an_old_key_stay_readable(secrets: Secrets, config: Path) -> None:
-    """The key of a certificate may be encrypted with it, and nothing lists all such files."""
+    """A certificate's private key can be encrypted with the old key, and there is no list of all such files."""
     sealed = [secrets.seal.encrypt(b"first", Path("none"))]
     rekey(secrets)
     sealed.append(secrets.seal.encrypt(b"second", Path("none")))
@@ -89,7 +89,7 @@ STEPS = ("replace", "encrypt", "decrypt", "install_new_key", "sync_directory", "
 
 
 def killings(monkeypatch: pytest.MonkeyPatch) -> Iterator[None]:
-    """Kill the process before and after every call of rekey, one call later each time."""
+    """Kill the process before and after each call that `rekey` makes, one point later each time."""
     real = {name: getattr(module, name) for name in STEPS}
     for last in range(20):
         calls = 0

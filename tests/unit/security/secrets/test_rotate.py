@@ -54,7 +54,9 @@ def test_an_unused_secret_is_refused(workspace: Workspace) -> None:
     assert "nothing in this cluster uses stats_password" in refusal(workspace, "stats_password")
 
 
-def test_a_secret_without_rotation_has_a_reason(workspace: Workspace, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_the_error_says_why_a_secret_cannot_be_rotated(
+    workspace: Workspace, monkeypatch: pytest.MonkeyPatch
+) -> None:
     fixed = SecretDeclaration(
         "root_key", "x", hexadecimal_key, lambda _: (), (), fixed="every node would have to be made anew"
     )

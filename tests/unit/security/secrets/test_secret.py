@@ -54,7 +54,7 @@ def test_a_plain_text_is_a_secret_without_a_date() -> None:
 
 
 @pytest.mark.parametrize("plain", [7, None, [], {}, {"value": ""}, {"value": "x", "stp": "use"}, {"value": 7}])
-def test_an_invalid_secret_is_refused_without_its_text(plain: object) -> None:
+def test_the_error_for_an_invalid_secret_does_not_show_its_value(plain: object) -> None:
     with pytest.raises(ValueError, match="validation error") as caught:
         read(plain)
     assert "input_value" not in str(caught.value)

@@ -1,4 +1,4 @@
-"""Secrets in files of sops: pipes, its own keys, and its own errors."""
+"""Secrets in sops files: values pass through pipes, sops manages the keys, and its errors are shown."""
 
 import json
 import os
@@ -114,7 +114,7 @@ def test_rekey_is_refused_for_files_of_sops(path: Path, calls: Path) -> None:
 
 @pytest.fixture
 def real_sops(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> str:
-    """Return the real program with a PGP key. Old ones (1.x, from PyPI) cannot get the name of the file."""
+    """Give the real sops a PGP key, and return its version. Version 1.x (PyPI) lacks --filename-override."""
     program = shutil.which("sops")
     if not program or not shutil.which("gpg"):
         pytest.skip("needs sops and gpg; 3.9 or newer, or for a try: pip install sops 'ruamel.yaml<0.18'")

@@ -88,7 +88,7 @@ def test_old_and_failed_backups_of_files_are_reported() -> None:
 
 
 def test_own_files_can_be_missing_but_not_overdue(topology: Topology) -> None:
-    """They are stored only when they change."""
+    """The cluster's own files are backed up only when they change."""
     known = {"main": {kind: good(60) for kind in ("copies", "binlogs", "proof")}}
     without = Outcome(0, json.dumps({"since": NOW - 400_000, "databases": known}), "")
     found = described(topology, {"bak1": FRESH, "bak2": without}, NOW)

@@ -1,4 +1,4 @@
-"""Nodes leave a cache one after the other, and never with its data."""
+"""Nodes leave a cache one at a time, and only if the cache keeps its data."""
 
 import hashlib
 from typing import Any
@@ -61,12 +61,12 @@ def test_refused_changes(nodes: str, running: str, text: str) -> None:
         check(nodes, running)
 
 
-def test_a_renamed_cache_keeps_its_data() -> None:
+def test_renaming_a_cache_is_refused_because_it_would_lose_its_data() -> None:
     with pytest.raises(ClusterError, match="c1 runs cache old, and would begin cache sessions without its data"):
         check("c1, c2, c3", "c1 c2 c3", cache="old")
 
 
-def test_a_node_outside_of_the_topology_does_not_stay() -> None:
+def test_a_cache_member_that_is_not_in_the_topology_is_an_error() -> None:
     with pytest.raises(ClusterError, match="c9 still runs cache sessions"):
         check("c1, c2, c3", "c1 c2 c3", unknown=("c9",))
 

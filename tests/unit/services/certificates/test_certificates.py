@@ -94,7 +94,7 @@ def test_a_certificate_that_expires_soon_has_a_warning(days: int, warning: str) 
     assert row("lb1", "edge-secure", chain({"lb1"}), NOW + days * DAY)["warning"] == warning
 
 
-def test_a_short_certificate_has_a_warning_in_its_last_sixth() -> None:
+def test_a_short_lived_certificate_has_a_warning_in_the_last_sixth_of_its_life() -> None:
     short = chain({"lb1"}, days=6)
     assert row("lb1", "x", short, NOW + 4 * DAY)["warning"] == ""
     assert "it expires in 0.9 days" in row("lb1", "x", short, NOW + 5.1 * DAY)["warning"]

@@ -15,7 +15,7 @@ def answer_with(word: str) -> Outcome:
     return Outcome(0, json.dumps({"state": word, "megabytes": 1}), "")
 
 
-def test_a_service_with_all_nodes() -> None:
+def test_a_service_with_three_working_nodes_tolerates_one_failure() -> None:
     found = state(
         SERVICE, {"n1": answer_with("leader"), "n2": answer_with("follower"), "n3": answer_with("follower")}
     )
@@ -26,7 +26,7 @@ def test_a_service_with_all_nodes() -> None:
     )
 
 
-def test_a_full_service_accepts_no_writes() -> None:
+def test_a_service_that_has_reached_its_quota_is_a_problem() -> None:
     full = Outcome(0, json.dumps({"state": "follower", "megabytes": 64, "full": True}), "")
     found = state(SERVICE, {"n1": answer_with("leader"), "n2": full, "n3": answer_with("follower")})
     nodes = {node: {"reachable": True} for node in SERVICE.nodes}
@@ -35,7 +35,7 @@ def test_a_full_service_accepts_no_writes() -> None:
     assert problem.command == "cluster exec -n n1 -- systemctl start cluster-etcd-defragment"
 
 
-def test_a_service_without_a_majority() -> None:
+def test_a_lost_majority_is_reported_with_the_states_of_the_nodes() -> None:
     found = state(SERVICE, {"n1": answer_with("without a majority"), "n2": Outcome(1, "", "etcd does not answer")})
     nodes = {node: {"reachable": node != "n3"} for node in SERVICE.nodes}
     texts = [each.text for each in problems(TOPOLOGY, {"coordination": {"locks": found}, "nodes": nodes})]

@@ -11,7 +11,7 @@ from cluster_cli.services.database.harmful_settings import harm
         ("replicate_do_db", "shop"),
         ("replicate-rewrite-db", "a->b"),
         ("binlog_ignore_db", "logs"),
-        ("binlog_ignore", "logs"),  # MariaDB completes names
+        ("binlog_ignore", "logs"),  # MariaDB accepts abbreviated names
         ("loose_replicate_wild_do_table", "shop.%"),
         ("skip_log_bin", None),
         ("disable_log_slave_updates", 1),

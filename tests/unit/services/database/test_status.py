@@ -96,7 +96,7 @@ def test_a_node_that_just_died_has_no_vote(topology: Topology) -> None:
     assert found["guarantee"].endswith("if one more node fails, writes stop until it is back")
 
 
-def test_an_unreachable_database_is_not_recovered_but_started(topology: Topology) -> None:
+def test_the_hint_for_an_unreachable_database_is_up_instead_of_recover(topology: Topology) -> None:
     found = described(topology, "main", {}, None)
     (reported,) = problems(topology, {"main": found}, dict.fromkeys(ALL, False))
     assert reported == ("database main: no node takes writes", "cluster up")

@@ -71,7 +71,7 @@ def test_an_upstream_outside_the_cluster_opens_no_port(url: str) -> None:
 
 @pytest.mark.parametrize("host", ["127.0.0.1", "localhost"])
 def test_the_port_of_an_application_on_the_same_node_is_declared_and_stays_closed(host: str) -> None:
-    """The application may listen on all addresses, and the firewall blocks it."""
+    """Even if the application listens on all addresses, the firewall blocks its port."""
     topology = parse(f"{LAB}{NODES}web: {{shop: {{nodes: [web1], upstream: 'http://{host}:3000'}}}}\n")
     (listener,) = [each for each in cluster_of(topology).listeners() if each.port == 3000]
     assert (listener.node, listener.is_managed) == ("web1", False)
@@ -84,8 +84,8 @@ def test_an_application_on_another_node_is_open_to_the_web_servers() -> None:
     assert sources(text, "web1", "tcp_3000") == ["10.89.50.11/32"]
 
 
-def test_an_upstream_may_be_a_service_of_the_cluster() -> None:
-    """The verification requires such a service, and only reports a missing application."""
+def test_an_upstream_is_managed_only_if_it_is_a_service_of_the_cluster() -> None:
+    """The verification fails if a managed upstream is down. A missing application is only reported."""
     topology = parse(LAB + NODES + "web: {shop: {nodes: [web1], port: 8080}}\n")
     assert is_managed(topology, "http://web1:8080")
     assert not is_managed(topology, "http://web1:3000")

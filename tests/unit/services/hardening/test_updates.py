@@ -128,7 +128,7 @@ def test_any_number_of_web_servers_fits_the_default_window(number: int) -> None:
 
 
 def test_databases_are_updated_one_at_a_time() -> None:
-    """A group of database nodes lacks at most one member, even with a short window."""
+    """At most one node of a database is down at a time, even with a short window."""
     names = [f"db{each}" for each in range(9)]
     made = Topology.model_validate(
         {

@@ -38,7 +38,7 @@ def defined(role: str, kind: str) -> dict[str, Any]:
 
 
 def from_node(variables: dict[str, Any]) -> dict[str, Any]:
-    """Return what roles learn from a node of Debian 12 and from the secrets."""
+    """Return the variables that roles get at run time from a Debian 12 node and from the secrets."""
     addresses = [each["address"] for each in variables.get("keepalived_instances", ()) if "address" in each]
     return {
         "ansible_facts": {"hostname": "node"},
@@ -52,7 +52,7 @@ def from_node(variables: dict[str, Any]) -> dict[str, Any]:
 
 
 def block(text: str, head: str) -> list[str]:
-    """Return the unindented lines of the section or block whose first line is `head`."""
+    """Return the lines of the section or block whose first line is `head`, with their indentation removed."""
     lines = text.splitlines()
     start = next((i for i, line in enumerate(lines) if line.strip() == head), len(lines))
     found = []

@@ -1,6 +1,6 @@
 """Configurations of public projects, written as topologies: the roles write files with the same behaviour.
 
-tests/configurations has a directory for each, with the lines that show its behaviour, by file and section.
+tests/configurations has a directory for each one. Its expected.yml lists the required lines by file and section.
 tests/e2e/test_configurations.py applies them to nodes.
 """
 
@@ -29,8 +29,8 @@ def test_files_have_the_behaviour_of_the_source(name: str) -> None:
     assert not missing
 
 
-def test_all_have_the_same_nodes() -> None:
-    """A running lab cannot change its networks, and all are applied to one lab."""
+def test_all_configurations_have_the_same_nodes() -> None:
+    """All configurations are applied to one lab, and a running lab cannot change its networks."""
     common = ("name", "provider", "network", "networks", "nodes")
     found = [yaml.safe_load((FOLDER / name / "topology.yml").read_text(encoding="utf-8")) for name in NAMES]
     assert len(found) >= 10

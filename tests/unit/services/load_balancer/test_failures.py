@@ -33,7 +33,7 @@ def lines(folder: Path, engine: str, more: str = "") -> list[str]:
 
 
 @pytest.mark.parametrize("more", ["", "server_timeout: 9s"])
-def test_nginx_counts_only_missing_answers_and_applications_as_failures(tmp_path: Path, more: str) -> None:
+def test_nginx_counts_only_errors_timeouts_and_status_502_as_failures(tmp_path: Path, more: str) -> None:
     """nginx counts every retried request as a failure, and then sends that server no requests at all."""
     found = {line.partition("next_upstream ")[2] for line in lines(tmp_path, "nginx", more)} - {
         "",
@@ -51,7 +51,7 @@ def test_haproxy_closes_connections_to_unresponsive_servers(tmp_path: Path) -> N
 
 
 def test_clients_cannot_use_all_connections_of_haproxy(tmp_path: Path) -> None:
-    """Otherwise, a full load balancer fails its health check, and gives its virtual IP away."""
+    """Otherwise, a load balancer at its connection limit fails its health check and gives up its virtual IP."""
     found = lines(tmp_path, "haproxy")
     most, each = (int(line.split()[1]) for line in found if line.startswith("maxconn "))
     together = {int(line.split()[-2]) for line in found if line.startswith("tcp-request connection reject ")}

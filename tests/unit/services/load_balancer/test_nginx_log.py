@@ -1,4 +1,4 @@
-"""nginx logs only requests that failed. A WebSocket, which ends with status 101, did not."""
+"""nginx logs only requests that failed. A WebSocket ends with status 101, which is not a failure."""
 
 import re
 from pathlib import Path

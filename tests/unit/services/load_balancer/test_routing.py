@@ -43,7 +43,7 @@ def test_most_specific_route_applies(host: str, path: str, backend: str) -> None
     assert chosen(host, path) == backend
 
 
-def test_names_with_the_same_paths_are_together() -> None:
+def test_host_names_with_the_same_paths_are_grouped() -> None:
     routes = [{"hosts": ["b.org", "a.org"], "backend": "one"}, {"hosts": ["c.org"], "backend": "two"}]
     frontend = Frontend.model_validate({"bind": 80, "backend": "rest", "routes": routes})
     assert [row["names"] for row in hosts(frontend, {})] == [["c.org"], ["a.org", "b.org"], []]

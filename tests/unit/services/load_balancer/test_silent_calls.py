@@ -1,4 +1,4 @@
-"""A gRPC call stays open while its client is silent, longer than other clients may be."""
+"""The client of a gRPC call can stay silent for longer than other clients before it is disconnected."""
 
 from pathlib import Path
 

@@ -1,4 +1,4 @@
-"""The progress of endpoints for logs in `cluster status`."""
+"""How `cluster status` shows the progress of shipping logs to external endpoints."""
 
 import json
 from typing import Any
