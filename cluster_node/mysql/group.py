@@ -27,7 +27,7 @@ def own_state(group: Sequence[Member]) -> str:
 
 
 def in_working_group(group: Sequence[Member]) -> bool:
-    """Return whether a server is a member that sees a primary, and a majority of its group."""
+    """Return whether a server is a group member that sees a primary and reaches a majority of the group."""
     unreachable = sum(member.state == UNREACHABLE for member in group)
     has_primary = any((member.state, member.role) == (ONLINE, PRIMARY) for member in group)
     return own_state(group) in (ONLINE, RECOVERING) and has_primary and has_majority(len(group), unreachable)

@@ -20,7 +20,7 @@ class GtidSet:
 
     @classmethod
     def parse(cls, text: str) -> "GtidSet":
-        """Return the set in a server's output. Raises ValueError if it is not a set."""
+        """Parse a GTID set as a server prints it. Raises ValueError if the text is not a GTID set."""
         parts: dict[str, list[tuple[int, int]]] = {}
         for item in filter(None, ("".join(item.split()).lower() for item in text.split(","))):
             source, *words = item.split(":")

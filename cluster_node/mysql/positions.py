@@ -63,7 +63,7 @@ def furthest(texts: Iterable[str]) -> str:
 
 
 def divergence(nodes: Mapping[str, str]) -> tuple[str, ...]:
-    """If no node has all transactions, return one sentence per node on what it lacks. Otherwise return ()."""
+    """Return one sentence per node that says what the node lacks, or () if some node has all transactions."""
     try:
         furthest(nodes.values())
     except DivergedError:

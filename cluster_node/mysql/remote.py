@@ -1,4 +1,4 @@
-"""The connection of programs to the server of another node."""
+"""A connection to the database server of another node."""
 
 import ssl
 

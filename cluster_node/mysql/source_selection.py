@@ -1,4 +1,4 @@
-"""Select the node of a database that provides a copy, or from which replication continues."""
+"""Select the database node to copy data from, or to continue replication from."""
 
 from collections.abc import Iterable, Mapping
 from concurrent.futures import ThreadPoolExecutor
@@ -42,7 +42,7 @@ def usable(nodes: Mapping[CopySource, State]) -> list[CopySource]:
 
 
 def continuing(nodes: Mapping[CopySource, State], position: str) -> list[CopySource]:
-    """Return the usable nodes that have all transactions up to a position, and whose history includes it."""
+    """Return the usable nodes that have reached `position` and have that position in their history."""
     return [
         source
         for source in usable(nodes)

@@ -11,7 +11,7 @@ CHECK_SECONDS, THREADS = 2, 8
 
 def reachable(servers: Sequence[Mapping[str, Any]]) -> Iterator[Row]:
     """Yield whether each server is reachable. This is for nginx, which has no health checks of its own."""
-    import concurrent.futures  # imported only when needed, because that is slow
+    import concurrent.futures  # imported only when needed, because the import is slow
 
     with concurrent.futures.ThreadPoolExecutor(THREADS) as pool:
         for server, up in zip(servers, pool.map(is_up, servers), strict=True):

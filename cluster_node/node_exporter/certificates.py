@@ -25,7 +25,7 @@ for path in sys.argv[1:]:
 
 
 def update(folder: str, path: str, wanted: Sequence[str] = ()) -> None:
-    """Write the metrics if a certificate was changed, added or removed, or if they are old.
+    """Write the metrics if a certificate was changed, added or removed, or if the metrics are old.
 
     `wanted` names the certificates in use; if it is empty, all are reported. Unused certificates stay in the
     folder and are never renewed, so they are left out.

@@ -53,7 +53,7 @@ def check(settings: Mapping[str, Any]) -> None:
 
 
 def contents(paths: Iterable[str]) -> Iterator[str]:
-    """Yield the metrics that other programs have written. Some may not have run yet."""
+    """Yield the metrics that other programs have written. Skip the files that do not exist yet."""
     for path in paths:
         try:
             with open(path, encoding="utf-8") as file:

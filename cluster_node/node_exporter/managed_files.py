@@ -11,7 +11,7 @@ MAX_NAMED = 20  # at most this many changed files get a metric with their path
 
 
 def update(record: str, path: str, seconds: float) -> None:
-    """Write the metrics to `path` if `cluster` has run since, or if they are older than `seconds`.
+    """Write the metrics to `path` if that file is older than the last run of `cluster`, or older than `seconds`.
 
     `record` is the file with the digests of all managed files.
     """
@@ -39,7 +39,7 @@ def rows(record: str) -> Iterator[Row]:
 
 def digest(path: str) -> str | None:
     """Return the SHA-256 of a file; None if it is missing."""
-    import hashlib  # imported only when needed, because that is slow
+    import hashlib  # imported only when needed, because the import is slow
 
     try:
         with open(path, "rb") as file:

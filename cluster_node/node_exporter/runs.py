@@ -1,4 +1,4 @@
-"""Metrics of the last runs of `cluster`, which control machines store on monitoring nodes."""
+"""Metrics of the last runs of `cluster`. Control machines store a record of each run on the monitoring nodes."""
 
 from collections.abc import Iterator, Mapping
 from typing import Any
@@ -17,7 +17,7 @@ def rows(path: str) -> list[Row]:
 
 def of_run(run: Mapping[str, Any]) -> Iterator[Row]:
     """Yield the metrics of a run. Unprintable characters are dropped, as one would invalidate the whole file."""
-    import datetime  # imported only when needed, because that is slow
+    import datetime  # imported only when needed, because the import is slow
 
     names = ("run", "verb", "about", "who", "result")
     labels = {name: "".join(filter(str.isprintable, run[name])) for name in names}

@@ -11,7 +11,10 @@ SECONDS = 5  # time limit of a command
 
 
 def units(wanted: Sequence[Mapping[str, Any]]) -> Iterator[Row]:
-    """Yield whether the node's units run, and all failed units. Listing all is faster than querying a few."""
+    """Yield whether each wanted unit is active, and a row for every failed unit on the node.
+
+    All units are listed, because that is faster than querying a few.
+    """
     lines = output("systemctl", "list-units", "--all", "--full", "--no-legend", "--plain", seconds=SECONDS)
     states = {row[0].removesuffix(".service"): row[2] for row in map(str.split, lines.splitlines())}
     for unit in wanted if states else ():

@@ -20,7 +20,7 @@ from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, S
 from functools import partial
 from typing import Any
 
-# A killed Ansible apt task leaves /usr/sbin/policy-rc.d with this content, which keeps services from starting.
+# A killed Ansible apt task leaves this script behind as /usr/sbin/policy-rc.d. It keeps services from starting.
 LEFT_POLICY = "#!/bin/sh\nexit 101\n"
 UNFINISHED = ("half-installed", "unpacked", "half-configured", "triggers-awaited", "triggers-pending")
 BUILT_IN_LOCALES = ("C", "C.utf8", "POSIX")
@@ -116,7 +116,7 @@ def disk_problems(needed_mb: int) -> Iterator[str]:
 
 
 def disk_problem(path: str, needed_mb: int) -> Iterator[str]:
-    """Yield the problem of the file system with this path, if it has one."""
+    """Yield a message if the file system that holds `path` has a problem."""
     disk = os.statvfs(path)
     free = disk.f_bavail * disk.f_frsize // MB
     if disk.f_flag & os.ST_RDONLY:
@@ -299,8 +299,8 @@ def set_sysctl(key: str, value: object) -> None:
         sys.exit(f"This kernel has no setting {key}. Check its name, and whether its module is loaded.")
     except OSError as error:
         sys.exit(
-            f"{key} cannot be set to {value}: {error.strerror}. In a container, only the host can change many "
-            "settings: set it there, or with the container engine (--sysctl)."
+            f"{key} cannot be set to {value}: {error.strerror}. Many settings cannot be changed inside a "
+            "container: set it on the host, or with the container engine (--sysctl)."
         )
 
 
@@ -356,7 +356,7 @@ def unneeded_units(needed: Collection[str], more: Sequence[str] = ()) -> list[st
 
     Args:
         needed: The units that the node needs. If this is empty, no unit is returned.
-        more: Units that may be removed in addition to those in REMOVABLE.
+        more: Other units to consider, in addition to those in REMOVABLE.
     """
     written = json.loads(read(RECORD) or "{}") if needed else {}
     candidates = [
@@ -375,7 +375,7 @@ def instances(unit: str) -> list[str]:
 
 
 def is_managed(unit: str, written: Iterable[str]) -> bool:
-    """Return whether cluster has written the file of the unit or of its template, or a drop-in."""
+    """Return whether cluster has written a unit file or a drop-in for the unit or for its template."""
     names = {unit, f"{unit.partition('@')[0]}@"} if "@" in unit else {unit}
     begins = tuple(f"{UNIT_FILES}/{name}{'' if name.endswith('.target') else '.service'}" for name in names)
     return any(path.startswith(begins) for path in written)

@@ -64,7 +64,7 @@ def run(*words: str) -> tuple[int, str]:
 
 
 def wait_for_lock() -> None:
-    """Wait until no other program installs packages, because dpkg does not wait."""
+    """Wait until no other program installs packages, because dpkg fails at once if its lock is held."""
     deadline = time.monotonic() + LOCK_SECONDS
     with open("/var/lib/dpkg/lock-frontend", "w", encoding="ascii") as lock:
         while True:

@@ -95,7 +95,7 @@ def connect(address: str, port: int, seconds: float) -> socket.socket:
 class Connection(Client):
     """An authenticated TLS connection.
 
-    Raises OSError while nothing answers, and AnswerError for a wrong login.
+    Raises OSError if the server does not answer, and AnswerError if it refuses the login.
     """
 
     def __init__(self, login: Login, address: str, port: int, seconds: float = SECONDS) -> None:

@@ -31,7 +31,8 @@ def configuration_state(settings: Settings) -> dict[str, Any]:
     The result has the keys:
         missing: The configuration files that this node needs and does not have.
         used: Whether this node's server has been configured before.
-        primary: The address of the primary according to the Sentinels, or else to this node's Sentinel file.
+        primary: The primary's address as the Sentinels report it. If none answers, it comes from this node's
+            Sentinel file.
     """
     configured = monitored(read_lines(Path(settings.sentinel_state, SENTINEL)))
     return {

@@ -44,7 +44,7 @@ def apply_settings(settings: Settings) -> None:
 
 
 def apply_accounts(server: Connection, path: str) -> None:
-    """Apply the accounts in an ACL file one by one. ACL LOAD would close all connections, even of replicas."""
+    """Apply the accounts in an ACL file one by one. ACL LOAD would disconnect all clients and replicas."""
     rows = {words[1]: words[2:] for words in map(str.split, Path(path).read_text(encoding="utf-8").splitlines())}
     for name, rights in rows.items():
         server.call("ACL", "SETUSER", name, "reset", *rights)

@@ -11,8 +11,8 @@ MOST_KEYS = 1000  # size of the sample from each numbered database
 MOST_BYTES = 1_000_000  # larger values are left out
 Sample = dict[str, tuple[str, float]]  # maps a key to the digest of its value and its expiry time (0 for none)
 
-# For each type, the command that reads a value, and a function that normalises the result. That is needed because
-# the order of elements in memory differs between servers.
+# For each type, the command that reads a value, and a function that normalises the result. Results must be
+# normalised because the order of elements in memory differs between servers.
 READ: Mapping[str, tuple[tuple[object, ...], Callable[[Any], Any]]] = {
     "string": (("GET",), str),
     "list": (("LRANGE", 0, -1), list),
@@ -57,7 +57,7 @@ def sample(server: Client, keys: Iterable[str]) -> Sample:
         (command, *rest), normal = READ[kind]
         try:
             value, left = server.call(command, key, *rest), server.call("PTTL", key)
-        except AnswerError:  # it was replaced by a value of another type
+        except AnswerError:  # the value was replaced by a value of another type
             continue
         if value:
             digest = hashlib.sha256(repr(normal(value)).encode()).hexdigest()

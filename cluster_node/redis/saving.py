@@ -11,7 +11,7 @@ BUSY = ("already in progress", "can't BGSAVE right now")
 
 
 def save(server: Client) -> None:
-    """Save a new snapshot. Raises RefusedError if the server cannot."""
+    """Save a new snapshot. Raises RefusedError if saving fails."""
     deadline = time.monotonic() + SAVE_SECONDS
     while True:
         try:

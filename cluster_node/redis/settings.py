@@ -21,7 +21,7 @@ class Settings:
         address: The address of this node.
         servers: The address of each node with a server, by node name.
         sentinels: The address of each node with a Sentinel, by node name.
-        state: The directory with the server's data, and the configuration file that the server rewrites.
+        state: The directory that holds both the server's data and the configuration file that the server rewrites.
         sentinel_state: The directory with the configuration file that Sentinel rewrites.
         live: The file with the settings that are applied to the running server.
         append_only: Whether the server writes an append-only log.
@@ -52,7 +52,7 @@ class Settings:
 
     @property
     def login(self) -> Login:
-        """Return the account of the cluster."""
+        """Return the credentials with which these programs log in."""
         return Login(self.authority, self.user, self.passwords)
 
     @property

@@ -1,7 +1,8 @@
-"""Keep the writes of a cache with two sites at one of them. This runs on every node with a server.
+"""Make sure that only one site of a two-site cache takes writes. This runs on every node with a server.
 
 All servers form one replication group. Sentinel never promotes a replica with the priority 0, so the replicas at
-the other site get that priority. A primary takes writes only while a majority of the Sentinels confirms it.
+the site without the primary get priority 0. A primary takes writes only while it holds a lease: a majority of
+the Sentinels must have confirmed it within the last LEASE_SECONDS.
 """
 
 import os
@@ -22,7 +23,7 @@ from cluster_node.redis.state_files import LOG_FOLDER, SNAPSHOT
 from cluster_node.redis.switchover import NEVER, PREFERRED, USUAL
 
 LEASE_SECONDS, PERIOD = 10.0, 1.0
-PREFERRED_SECONDS = 60.0  # after this time, a preferred replica is one that an interrupted command left behind
+PREFERRED_SECONDS = 60.0  # a PREFERRED priority this old was left by an interrupted command, so it is reset
 MIN_REPLICAS, TOO_MANY = "min-replicas-to-write", 1000
 
 
@@ -61,7 +62,7 @@ class Guard:
         change(server, "replica-priority", priority)
 
     def allow_writes(self, server: Connection, *, is_primary: bool) -> None:
-        """Undo the end of the lease. If the server is still the primary, no writes need to be kept."""
+        """Allow writes again. If the server is still the primary, delete the data kept when its lease ended."""
         change(server, MIN_REPLICAS, int(wanted(self.settings.live)[MIN_REPLICAS]))
         if self.kept and is_primary:
             shutil.rmtree(self.kept, ignore_errors=True)
@@ -77,7 +78,7 @@ def change(server: Connection, name: str, value: int) -> bool:
 
 
 def keep_data(settings: Settings) -> str:
-    """Keep the files with the data in a new directory, and return it. Hard links need no additional space."""
+    """Hard-link the data files into a new directory, and return its path. The links need no additional space."""
     data, folder = Path(settings.state), f"{settings.state}.before-{time.strftime('%Y%m%dT%H%M%S')}"
     for path in (*data.glob(SNAPSHOT), *data.glob(f"{LOG_FOLDER}/*")):
         target = Path(folder, path.relative_to(data))

@@ -9,7 +9,7 @@ from cluster_node.redis.settings import SENTINEL_PORT, Settings
 from cluster_node.redis.site_guard import LEASE_SECONDS, PERIOD
 from cluster_node.redis.switchover import call, preferred, promoted, start_failover
 
-# The old primary notices the end of its lease in its next check, in which it may wait for Sentinels.
+# Add a margin: the old primary sees its lease end only in its next check, and slow Sentinels can delay that check.
 SILENT_SECONDS = LEASE_SECONDS + 5
 
 
@@ -26,7 +26,8 @@ def take_over(settings: Settings) -> None:
             if "INPROG" not in str(error):  # a Sentinel has already begun by itself
                 raise
         promoted(settings, {"": settings.address})
-    # The primary needs a replica to take writes. Sentinel would first wait for those at the lost site.
+    # The primary takes writes only if it has a replica, so point the other servers of this site at it now.
+    # Sentinel would first wait for the replicas at the lost site.
     others = {address: address for address in settings.site if address != settings.address}
     on_all(others, lambda address: call(settings, address, "REPLICAOF", settings.address, settings.port))
 

@@ -14,7 +14,7 @@ ABOUT = "about.json"  # stored next to the snapshot; has the engine, the memory 
 def prove(folder: str) -> dict[str, int]:
     """Start a server on a snapshot, and compare the sampled values. Raises RefusedError if one differs.
 
-    Messages name no keys, because keys can be secret, for example session ids.
+    Error messages never include key names, because keys can be secret, for example session ids.
     """
     about = read_json(f"{folder}/{ABOUT}")
     refuse_without_memory(about["memory"])

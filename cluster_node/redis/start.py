@@ -53,7 +53,10 @@ def choose_role(settings: Settings) -> None:
 
 
 def check_site(settings: Settings, last: str, chosen: str) -> None:
-    """Keep the data if the writes have left this site. Raises RefusedError for a primary that may be outdated."""
+    """Keep a copy of the data if this server was the primary and the other site has taken over.
+
+    Raises RefusedError if the server would restart as the primary, but no majority of the Sentinels confirms it.
+    """
     if last == settings.address and not settings.is_at_own_site(chosen):
         keep_data(settings)
     if chosen == settings.address and Path(settings.state, STARTED).exists() and not is_confirmed(settings):

@@ -9,6 +9,7 @@ from cluster_node.redis.servers import read, server
 from cluster_node.redis.settings import Settings
 
 # A replica reports a cut link only after a minute. Over a working link, it gets a message every two seconds.
+# With two sites, a link therefore counts as cut after this much silence.
 SILENT_SECONDS = 5
 COUNTERS = {  # maps each metric to its field in INFO
     "clients": "connected_clients",
@@ -66,7 +67,7 @@ def names(settings: Settings) -> dict[str, str]:
 
 
 def check_server(settings: Settings) -> None:
-    """Raise RefusedError if this node's server does not answer, or is a replica without its primary."""
+    """Raise RefusedError if this node's server does not answer, or is a disconnected replica."""
     try:
         state = server(settings, settings.address)
     except OSError as error:

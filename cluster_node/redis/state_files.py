@@ -26,7 +26,7 @@ def read_lines(path: Path) -> list[str]:
 
 
 def has_log(settings: Settings) -> bool:
-    """Return whether a complete append-only log exists. A server that expects a missing one starts empty."""
+    """Return whether a complete append-only log exists. A server starts empty if its expected log is missing."""
     folder = Path(settings.state)
     return any((folder / LOG_FOLDER).glob("*.manifest")) or (folder / "appendonly.aof").exists()  # before Redis 7
 
@@ -47,24 +47,24 @@ def following(lines: Sequence[str], settings: Settings, primary: str) -> list[st
 
 
 def followed(lines: Iterable[str]) -> str:
-    """Return the address of the primary in the lines of a server; empty if there is none."""
+    """Return the address of the primary in a server's configuration lines; empty if there is none."""
     words = (line.split() for line in lines)
     return next((row[1] for row in words if row[:1] == ["replicaof"]), "")
 
 
 def watching(settings: Settings, primary: str) -> list[str]:
-    """Return the lines of a new Sentinel."""
+    """Return the configuration lines of a new Sentinel."""
     return [f"sentinel monitor {settings.cache} {primary} {settings.port} {settings.quorum}"]
 
 
 def monitored(lines: Iterable[str]) -> str:
-    """Return the address of the primary in the lines of a Sentinel; empty if there is none."""
+    """Return the address of the primary in a Sentinel's configuration lines; empty if there is none."""
     words = (line.split() for line in lines)
     return next((row[3] for row in words if row[:2] == ["sentinel", "monitor"]), "")
 
 
 def current(lines: Iterable[str], settings: Settings) -> Iterator[str]:
-    """Yield the lines of a Sentinel without nodes that left the topology, and with the current majority."""
+    """Yield the state lines of a Sentinel's file, with the quorum updated and removed nodes left out."""
     addresses = {"known-replica": settings.servers.values(), "known-sentinel": settings.sentinels.values()}
     for line in lines:
         words = line.split()

@@ -32,7 +32,7 @@ def hand_over(settings: Settings) -> None:
 
 
 def switch_over(settings: Settings, new: str = "") -> str:
-    """Make the replica at the address `new` the primary, or else the most suitable one. Return its address.
+    """Promote the replica at the address `new`, or the most suitable one if `new` is empty. Return its address.
 
     Raises RefusedError if that is not possible. The old primary then stays the primary.
     """
@@ -112,7 +112,7 @@ def wait_until_equal(settings: Settings, offset: int, ready: Mapping[str, str]) 
 
 
 def start_failover(settings: Settings, old: str) -> None:
-    """Ask a Sentinel for a failover, first those on other nodes, as the node of the primary may be stopping."""
+    """Ask a Sentinel for a failover. The one on the primary's node is asked last, as that node may be stopping."""
     refusal = "no Sentinel answers"
     for address in sorted(settings.sentinels.values(), key=lambda each: each == old):
         try:

@@ -11,7 +11,7 @@ TILT_MILLISECONDS = 4000
 
 
 def shorten_tilt(settings: Settings) -> None:
-    """Make this node's Sentinel leave TILT mode after four seconds. By default, it does no failover for 30 s.
+    """Make this node's Sentinel leave TILT mode after four seconds. The default is 30 s, with no failovers.
 
     The setting cannot be put in Sentinel's configuration file. Redis 6 does not have it, so an error is ignored.
     """

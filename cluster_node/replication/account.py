@@ -39,8 +39,8 @@ def update_account() -> dict[str, str]:
 def stop_writes_without_replicas() -> bool:
     """If this node is a primary without replicas, restart its server read-only. Return whether it was restarted.
 
-    Its commits would wait forever, and other statements would wait for them. The clients of those commits were
-    getting no answer anyway.
+    Without the restart, its commits would wait forever for an acknowledgement, and would block other statements.
+    The restart does no further harm, because the clients of those commits were getting no answer anyway.
     """
     deadline = time.monotonic() + RECONNECT_SECONDS
     while is_primary_without_replicas():

@@ -44,7 +44,7 @@ def disconnect_unknown_replicas() -> dict[str, Any]:
 
     Raises RefusedError if one reconnects, which shows that it is still running. Such a replica is dangerous: it
     may be the only server that acknowledged a write, yet a failover would not consider it. An open connection
-    alone shows nothing, because that of a dead node stays open for a quarter of an hour.
+    alone shows nothing, because the connection of a dead node stays open for a quarter of an hour.
     """
     server, settings = service.connect(), read_settings()
     replicas = list(unknown_replicas(server, settings))

@@ -15,7 +15,7 @@ from cluster_node.replication.writes import promote
 
 
 def send(node: str) -> dict[str, Any]:
-    """Send all data of this node to another one, which receives it at the same time."""
+    """Send all data of this node to `node`. That node must run `receive` at the same time."""
     stopped = stop_writes_without_replicas()
     try:
         if read_settings().engine == "mariadb":

@@ -29,7 +29,7 @@ def set_delay() -> dict[str, str]:
 
 
 def hold() -> dict[str, str]:
-    """Stop applying changes, even after a restart, and continue to receive them. Return the position."""
+    """Stop applying changes, but keep receiving them. Return the position. The hold survives a restart."""
     server = service.connect()
     if engine().replica_status(server) is None:
         raise RefusedError("it is not a replica")

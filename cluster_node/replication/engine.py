@@ -44,7 +44,7 @@ class Engine(ABC):
 
     @abstractmethod
     def never_used(self, server: Server, settings: Settings) -> bool:
-        """Return whether a server without schemas and source was never part of a database."""
+        """Return whether the server was never part of a database. It must have no schemas and no source."""
 
     @abstractmethod
     def stored_password(self, server: Server) -> str | None:
@@ -80,7 +80,7 @@ class Engine(ABC):
 
     @abstractmethod
     def extra_transactions(self, server: Server, settings: Settings, node: str) -> str:
-        """Return the transactions that this server has and `node` lacks, unless the engine detects that itself.
+        """Return the transactions that this server has and `node` lacks, or "" if the engine checks this itself.
 
         Raises pymysql.MySQLError if the node does not answer.
         """
@@ -107,4 +107,4 @@ class Engine(ABC):
 
     @abstractmethod
     def account_statements(self, server: Server, settings: Settings) -> Iterator[Statement]:
-        """Yield the statements that give the account for replication its passwords and privileges."""
+        """Yield the statements that give the replication account its passwords and privileges."""

@@ -22,8 +22,7 @@ def follow(node: str) -> dict[str, str]:
     paths.refuse_if_held(settings.node)
     two_sites.step_down(service.connect())
     if not service.connect().value("SELECT @@read_only"):
-        # Kill the server instead of making it read-only, which would acknowledge commits that still wait for a
-        # replica.
+        # Kill the server. Making it read-only instead would acknowledge commits that still wait for a replica.
         service.kill()
         service.start()
     server = service.connect()
@@ -46,7 +45,7 @@ def refuse_extra_transactions(server: Server, settings: Settings, node: str) -> 
 
 
 def extra_transactions(server: Server, settings: Settings, node: str) -> str:
-    """Return the transactions that `node` lacks. Retry for a while, because its server may be restarting."""
+    """Return the transactions that `node` lacks. Retry for a while, in case the server there is restarting."""
     deadline = time.monotonic() + CONNECT_SECONDS
     while True:
         try:
@@ -102,7 +101,7 @@ def wait_until_receiving(server: Server) -> None:
 def check_health() -> dict[str, str]:
     """Raise RefusedError if a replica does not work after a restart, or has not applied what it received.
 
-    A replica with a delay applies it later. A server without a source only has to answer.
+    A delayed replica need not have applied its changes yet. A server without a source only has to answer.
     """
     server = service.connect()
     source = engine().replica_status(server)

@@ -14,7 +14,7 @@ def is_disposable() -> bool:
     """Return whether the node holds no data of a database, or only an incomplete copy."""
     if os.path.exists(paths.incomplete_copy_file()):
         return True
-    if paths.is_empty():  # tables without the system schema could still be needed
+    if paths.is_empty():  # the system schema is missing, but any remaining tables could still be needed
         return not glob.glob(os.path.join(paths.DATA, "*", "*.ibd"))
     state = node_state()
     return bool(state["running"] and state["blank"])

@@ -13,7 +13,7 @@ NO_REPLICATION = replication.NO_REPLICATION
 
 
 def incomplete_copy_file() -> str:
-    """Return the file that exists while a copy in the data directory does not replicate yet."""
+    """Return the marker file of an unfinished copy. It exists until the server replicates with the copied data."""
     return os.path.join(DATA, "cluster-copy.json")
 
 
@@ -28,7 +28,7 @@ def aside_by_restore() -> str:
 
 
 def is_empty() -> bool:
-    """Return whether no server could start from the data directory."""
+    """Return whether the data directory lacks the system schema, so that no server could start from it."""
     return not os.path.isdir(os.path.join(DATA, "mysql"))
 
 

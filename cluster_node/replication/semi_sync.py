@@ -10,7 +10,7 @@ def status(server: Server) -> dict[str, str]:
 
 
 def longest_wait(server: Server) -> int:
-    """Return for how many seconds a commit has been waiting for an acknowledgement."""
+    """Return how many seconds the oldest unacknowledged commit has been waiting, or 0 if none is waiting."""
     return int(
         server.value(
             "SELECT COALESCE(MAX(time), 0) FROM information_schema.processlist"

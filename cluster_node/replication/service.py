@@ -39,7 +39,7 @@ def start() -> None:
 
 
 def restart() -> None:
-    """Restart a server that runs with the configuration of its package."""
+    """Restart a server that still runs with its package's configuration, so that it loads the cluster's."""
     systemctl("daemon-reload")
     shut_down()
     started = systemctl("restart", engine().unit)
@@ -57,9 +57,9 @@ def shut_down() -> None:
 
 
 def kill() -> None:
-    """Kill the server. A clean shutdown could report commits to clients that no replica has acknowledged."""
+    """Kill the server. A clean shutdown could tell clients that unacknowledged commits have succeeded."""
     systemctl("kill", "--signal=KILL", engine().unit)
-    systemctl("stop", engine().unit)  # systemd would start it again
+    systemctl("stop", engine().unit)  # otherwise systemd would start it again
     systemctl("reset-failed", engine().unit)
 
 

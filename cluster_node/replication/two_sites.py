@@ -55,12 +55,12 @@ def step_down(server: Server) -> None:
             for statement in engine().forget_other_site:
                 server.execute(statement)
     except pymysql.MySQLError:
-        if engine().replica_status(server, CHANNEL):  # otherwise the service was faster
+        if engine().replica_status(server, CHANNEL):  # otherwise cluster-sites.service has already removed it
             raise
 
 
 def step_up(server: Server) -> None:
-    """Tell the service about a new primary. At a new site, root may write, so that it can create the accounts."""
+    """Tell cluster-sites.service about a new primary. At a new site, allow root to write, to create accounts."""
     if not last_writer(server):
         server.execute(engine().let_root_write)
     hurry()

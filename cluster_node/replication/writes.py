@@ -30,7 +30,10 @@ def create() -> None:
 
 
 def adopt() -> dict[str, str]:
-    """Accept writes with the data that the server had before `cluster` managed it. No replica is awaited yet."""
+    """Accept writes with the data that the server had before `cluster` managed it.
+
+    Commits do not wait for a replica's acknowledgement yet.
+    """
     if not engine().is_configured(service.connect()):
         service.restart()
     open_unless_fenced(service.wait_until_answers())
@@ -86,7 +89,7 @@ def reopen() -> dict[str, str]:
 
 
 def open_unless_fenced(server: Server) -> None:
-    """Allow writes, unless the database is fenced. With two sites, cluster-sites.service decides that."""
+    """Allow writes, unless the database is fenced. With two sites, leave the decision to cluster-sites.service."""
     if os.path.exists(engine().fence):
         return
     take_office()

@@ -34,7 +34,7 @@ def main() -> None:
 
 
 def mounts() -> Mapping[str, Mapping[str, str]]:
-    """Return the path and the unit of each share. The role may change them at any time."""
+    """Return the path and the unit of each share. The file is read each time, as the role can change it."""
     found: Mapping[str, Mapping[str, str]] = read_json(SETTINGS)
     return found
 
@@ -71,8 +71,8 @@ def mount(path: str, unit: str, lost: set[str]) -> None:
 
     If the directory stayed, programs could write to the local disk, and a backup would find no files.
 
-    `lost` holds the mount units whose GlusterFS client died, until they are mounted again. The services that need
-    such a share are then restarted, because their open files belong to the old mount.
+    `lost` holds the mount units whose GlusterFS client died. Once such a share is mounted again, the services that
+    need it are restarted, because their open files belong to the old mount.
     """
     if path in sources():
         lost.add(unit)

@@ -58,7 +58,7 @@ class Controller:
         )
         if is_down:  # the other site may be promoted before this server is back
             store.forget_confirmation(self.pair.name)
-        # A server that runs may still be writable. With an earlier term, the others wait for this node.
+        # A running server could still be writable. Report an earlier term for it, so that the other nodes wait.
         return NodeState(
             self.pair.node, self.pair.site, record.term if is_down else -1, problem=str(error.args[-1])
         )
@@ -92,7 +92,7 @@ class Controller:
         return self.take_writes(server, own, states, record)
 
     def refusal(self, own: NodeState, record: Record) -> str:
-        """Return why this node must not take writes; empty if it may."""
+        """Return why this node must not take writes; empty if writes are allowed."""
         if record.moving:
             return f"the writes are moving to {record.active}"
         if record.active != own.site:
@@ -117,7 +117,7 @@ class Controller:
         return record.active == self.pair.site and store.is_confirmed(self.pair.name, record.term)
 
     def confirm(self, own: NodeState, states: States, record: Record) -> None:
-        """Confirm that this site is active, if the others agree or if another member of the site knows it."""
+        """Record this site as active if the witness or the other site agrees, or a member has confirmed it."""
         if self.is_confirmed(record):
             return
         members = (
@@ -136,13 +136,13 @@ class Controller:
         return decisions.has_lost_data(own, decisions.at_site(states, self.pair.other_site), record)
 
     def finish_move(self, own: NodeState, states: States, record: Record) -> None:
-        """End the move to this site as soon as it has the last write of the other site."""
+        """Finish moving the writes to this site as soon as this node has the other site's last write."""
         others = decisions.at_site(states, self.pair.other_site)
         if record.moving and own.may_write and decisions.has_last_writes(own, others, states, record):
             store.keep_newer(self.pair.name, record.next_step(alone=record.alone))
 
     def take_writes(self, server: Server, own: NodeState, states: States, record: Record) -> NodeState:
-        """Make the server writable. The leader opens the site, and the other members follow its example."""
+        """Make the server writable. The site's leader does so first, and the other members do so afterwards."""
         if not self.is_confirmed(record):
             if self.has_lost_data(own, states, record):
                 return replace(own, problem="it has lost data", needs_copy=True)
@@ -196,7 +196,7 @@ class Controller:
         return replace(own, delay=self.delay.seconds(now), backlog=backlog, silence=self.delay.silence(now))
 
     def permit(self, record: Record) -> None:
-        """Tell the health check for how long this node may serve clients, also if this program should hang."""
+        """Tell the health check how long this node may serve clients. The limit holds if this program hangs."""
         takes_writes = record.active == self.pair.site and not record.moving
         end = self.end_of_lease(record) if takes_writes else 0.0
         if takes_writes and self.is_confirmed(record):

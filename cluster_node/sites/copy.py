@@ -72,12 +72,12 @@ def report_progress(count: int) -> None:
 
 
 def stop(name: str, seed: str, began: str) -> None:
-    """Write the note, stop the server, and prevent its start.
+    """Write COPY_NOTE, stop the server, and prevent it from starting.
 
     Args:
         name: The name of the pair.
         seed: The node that has received the copy.
-        began: The time that is in the name of the directory with the previous data.
+        began: The timestamp to use in the name of the directory that keeps the previous data.
     """
     with held(LOCK):
         write_atomically(COPY_NOTE, json.dumps({"seed": seed, "began": began}), 0o600)
@@ -107,13 +107,14 @@ def begin(name: str) -> None:
     with held(LOCK):
         position = Path(engine.data, POSITION).read_text(encoding="utf-8")
         engine.start_as_first("0", str(pair.domain))
-        # The copy has the position at which its source last followed. The other members inherit this setting.
+        # In the copy, gtid_slave_pos dates from when the copy's source last replicated, so set it to the copy's
+        # position. The other members inherit the new value.
         if pair.engine == "mariadb":
             engine.sql(f"SET GLOBAL gtid_slave_pos = '{position}'")
 
 
 def release(name: str) -> None:
-    """Allow the start of the server, and remove the note."""
+    """Allow the server to start again, and remove COPY_NOTE."""
     with held(LOCK):
         server_steps(name).release()
         with suppress(FileNotFoundError):

@@ -20,7 +20,7 @@ def all_members(node: NodeState, states: States, record: Record) -> list[NodeSta
 
 
 def is_leader(node: NodeState, states: States) -> bool:
-    """Return whether a node acts for its site. That is the first member that answers, and may write."""
+    """Return whether a node acts for its site. The leader is the first answering member with `may_write` set."""
     return node.node == next((name for name in node.members if name in states and states[name].may_write), None)
 
 
@@ -50,13 +50,13 @@ def has_last_writes(node: NodeState, other_site: Sequence[NodeState], states: St
 def preferred(sources: Sequence[NodeState]) -> Sequence[NodeState]:
     """Return the replicas among the sources, or all sources if none is a replica.
 
-    A primary sends a change before a replica has it. If the primary then fails, its site continues without it.
+    A primary sends a change before a replica has it. If the primary then fails, its site loses that change.
     """
     return [source for source in sources if not source.may_write] or sources
 
 
 def is_older_report(source: NodeState, node: NodeState) -> bool:
-    """Return whether a node has already received a history that the source has begun after its last report."""
+    """Return whether the source's report is outdated: the node already has a newer history of that site."""
     return node.history is not None and node.history.site == source.site and is_same_line(source, node)
 
 

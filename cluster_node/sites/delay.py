@@ -34,7 +34,7 @@ class Delay:
             self.complete_at = self.waiting.popleft()[0]
 
     def reset(self, complete_at: float | None) -> None:
-        """Forget all reports, because this node has the latest data itself, or data that cannot be compared."""
+        """Forget all reports. Call this if the node itself has the latest data, or its data is not comparable."""
         self.waiting.clear()
         self.complete_at, self.last = complete_at, None
 

@@ -1,4 +1,4 @@
-"""Save the writes of this site that never reached the other one, from the binary logs of this node."""
+"""Read this node's binary logs, and save the writes of this site that never reached the other site."""
 
 import json
 import os
@@ -25,7 +25,7 @@ TRANSACTION = re.compile(rb"#\d{6} +[\d:]+ server id .*\tGTID(?: (\d+-\d+-\d+)|\
 SCHEMA_CHANGE = re.compile(rb" ddl|\trbr_only=no")
 ROW = re.compile(rb"### (INSERT|UPDATE|DELETE)(?: INTO| FROM)? (`.*`)$")
 TABLE_MAP, HISTORY_TABLE = b"\tTable_map: ", b"\tTable_map: `mysql`.`cluster_site` "
-# Without these statements, the writes get new GTIDs when they are applied to the active site.
+# These statements are removed, so that the writes get new GTIDs when they are applied to the active site.
 OLD_GTID = re.compile(rb"(/\*M?!\d+ )?SET @@session\.(gtid_domain_id|gtid_seq_no|server_id) ?=", re.IGNORECASE)
 # MySQL must be told to assign new GTIDs. Otherwise it refuses the writes.
 NEXT_GTID, NEW_GTID = b"SET @@SESSION.GTID_NEXT=", b"SET @@SESSION.GTID_NEXT= 'AUTOMATIC'/*!*/;\n"
@@ -55,7 +55,7 @@ class Summary:
 
 
 def without_histories(lines: Iterable[bytes]) -> Iterator[bytes]:
-    """Yield the lines without the transactions that begin a history. They must not be applied to the other site.
+    """Yield the lines, skipping transactions that begin a history. Those must not be applied to the other site.
 
     The beginning of each transaction is held back until its first table is known.
     """
@@ -79,9 +79,9 @@ def without_histories(lines: Iterable[bytes]) -> Iterator[bytes]:
 
 
 def save(pair_name: str, fork: str, name: str) -> dict[str, Any]:
-    """Write all transactions after a position to the file NAME.sql. Return a summary, which NAME.json also has.
+    """Write all transactions after a position to the file NAME.sql. Return a summary.
 
-    Raises RefusedError if the binary logs do not have all of them.
+    The summary is also written to NAME.json. Raises RefusedError if the binary logs lack any of the transactions.
     """
     pair = read_pair(pair_name)
     with Server() as server:
@@ -96,7 +96,7 @@ def save(pair_name: str, fork: str, name: str) -> dict[str, Any]:
         os.fsync(file.fileno())
         errors.seek(0)
         message = errors.read().decode(errors="replace").strip()[-300:]
-    # The exit code says nothing: it can be 1 although the output is complete.
+    # Count the transactions instead of checking the exit code, which can be 1 although the output is complete.
     if summary.transactions < (expected := positions.distance(own, fork)):
         raise RefusedError(f"its binary logs have {summary.transactions} of {expected} transactions. {message}")
     os.replace(f"{path}.new", path)
@@ -124,7 +124,7 @@ def logs_after(server: Server, fork: str) -> list[str]:
 
 
 def begins_before(server: Server, log: str, fork: str) -> bool:
-    """Return whether the earlier binary logs have no transaction after a position."""
+    """Return whether the binary logs before `log` have no transaction after the position `fork`."""
     if positions.is_set(fork):
         events = server.rows("SHOW BINLOG EVENTS IN %s LIMIT 5", log)
         return all(positions.reaches(fork, row["Info"]) for row in events if row["Event_type"] == "Previous_gtids")

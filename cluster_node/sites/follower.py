@@ -64,7 +64,7 @@ class Follower:
         return f"its data is unrelated to that of {self.pair.other_site}, for example after a restore", True
 
     def report(self, problem: str, needs_copy: bool, failed_at: str | None = None) -> None:
-        """Record a problem. With `failed_at`, it is kept until this node gets past that position."""
+        """Record a problem. If `failed_at` is given, the problem is kept until this node gets past it."""
         self.problem, self.needs_copy, self.failed_at = problem, needs_copy, failed_at
 
     def works(self, own: NodeState, sources: Sequence[NodeState]) -> bool:
@@ -93,9 +93,9 @@ class Follower:
         self.engine.remove_source(server)
 
     def start(self, server: Server, own: NodeState, sources: Sequence[NodeState]) -> None:
-        """Replicate from a node that still has all changes after this node's position, if possible a new one.
+        """Replicate from a node that still has all changes after this node's position. Try the last source last.
 
-        MariaDB does not check this itself: a source without some of the changes would skip them without an error.
+        MariaDB does not check that the source has all changes: it would silently skip the missing ones.
         """
         answers = []
         for source in sorted(sources, key=lambda each: (each.node == self.last_source, each.node)):

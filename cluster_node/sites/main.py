@@ -48,7 +48,7 @@ def record(name: str) -> dict[str, Any]:
 
 
 def wake() -> None:
-    """Let the service check the server at once. Raises RefusedError if the server then takes no writes."""
+    """Ask the service to check the server now. Raises RefusedError if the server then takes no writes."""
     if not wait_for_service(Server()):
         raise RefusedError("the server takes no writes")
 

@@ -70,7 +70,7 @@ class Peers:
             self.pause()
 
     def ask(self, connection: http.client.HTTPSConnection) -> Answer:
-        """Send this node's record to a node, and keep its record if that is newer."""
+        """Send this node's record to a peer, and store the peer's record if it is newer."""
         asked, own = clock(), json.dumps(asdict(read_record(self.pair.name)))
         connection.request("GET", f"/{self.pair.name}?{urllib.parse.urlencode({'record': own})}")
         response = connection.getresponse()
@@ -88,5 +88,5 @@ class Peers:
         return {node: answer for node, answer in answers.items() if answer.state and answer.observed > oldest}
 
     def agreed(self, term: int) -> dict[str, float]:
-        """Return for each node that has this term when it was last asked."""
+        """Return the time of the last answered request for each node whose record has this term."""
         return {node: answer.asked for node, answer in self.answers.copy().items() if answer.term == term}

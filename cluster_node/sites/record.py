@@ -12,8 +12,8 @@ class Record:
         term: A number that grows whenever an operator chooses the active site.
         step: A number that grows with each change within a term.
         moving: Whether the active site still waits for the last writes of the other one.
-        alone: Whether the other site has not followed since the active site was promoted, or has never followed.
-            The active site then needs no lease.
+        alone: True if the other site has never replicated from the active site, or has not done so since the
+            promotion. The active site then needs no lease.
         lease: The witness and the duration of the lease that the active site observes (see `lease_terms`).
     """
 
@@ -30,7 +30,7 @@ class Record:
         return self.term, self.step, self.alone, self.lease
 
     def moved_to(self, site: str, now: float) -> "Record":
-        """Return the record that stops all writes, and lets a site take over when it has them all.
+        """Return the record that stops all writes, so that `site` can take over once it has received them all.
 
         The term is taken from the clock. If both sites are promoted while they cannot reach each other, the later
         promotion then wins.
@@ -43,5 +43,8 @@ class Record:
 
 
 def lease_terms(witness: str | None, seconds: int) -> str:
-    """Return the settings of a lease as text. A promotion relies only on settings that the old site has too."""
+    """Return the settings of a lease as text.
+
+    A promotion relies on the lease only if the text in the record matches the settings in the topology.
+    """
     return f"{witness} {seconds}" if witness else ""

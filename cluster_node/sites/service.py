@@ -27,7 +27,7 @@ from cluster_node.sites.state import NodeState
 
 ENABLED = "/etc/systemd/system/multi-user.target.wants/cluster-sites.service"
 PERIOD, SHORT_PERIOD = 1.0, 0.1
-# After the record has changed, clients wait, so everything is checked more often for this long.
+# Clients are waiting after a change of the record, so checks run every SHORT_PERIOD for this many seconds.
 HURRY_SECONDS, MOVING_SECONDS = 3.0, 20.0
 
 
@@ -77,7 +77,7 @@ class Loop:
             self.changed.wait(SHORT_PERIOD if hurries else PERIOD)
 
     def answer(self, offered: Record) -> dict[str, Any]:
-        """Return the report for another node, after keeping its record if that is newer."""
+        """Store the record that another node offers if it is newer, and return the report for that node."""
         record, (at, state) = store.keep_newer(self.pair.name, offered), self.latest
         return {"record": asdict(record), "state": asdict(state) if state else None, "age": clock() - at}
 
@@ -126,7 +126,10 @@ def crash(error: threading.ExceptHookArgs) -> None:
 
 
 def stop(*_: object) -> None:
-    """End the process. The permit runs out, unless the service was disabled because there is only one site now."""
+    """End the process, and leave the permit to expire.
+
+    If the service was disabled because there is only one site now, remove the permit and release the server.
+    """
     if not os.path.lexists(ENABLED):
         remove_permit()
         for pair in (loop.pair for loop in StateRequest.loops.values() if loop.pair.site):

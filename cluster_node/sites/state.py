@@ -19,10 +19,10 @@ class History:
     Attributes:
         id: A random name.
         site: The site that writes this history.
-        group: The UUID that its Galera group had at the beginning. A restore changes the UUID of a group. In
-            other modes it is empty, and a restore deletes the table.
-        ancestors: The histories that this one continues, the oldest first. Each id has the last position that is
-            part of this history.
+        group: The UUID that the site's Galera group had when this history began. A restore changes that UUID. In
+            other modes, this field is empty, and a restore deletes the table.
+        ancestors: The histories that this one continues, the oldest first. Each ancestor's id maps to the last
+            position that this history inherited from it.
     """
 
     id: str
@@ -62,8 +62,8 @@ class NodeState:
         may_write: Whether the server is one that can take writes, or replicate from the other site. That is every
             member of a Galera group, and the primary in other modes.
         confirmed: Whether the node has learned, since its server started, that its site is still the active one.
-        delay: The age in seconds of the newest state of the other site that this node has completely; None if it
-            is unknown, or if the node's site takes the writes.
+        delay: The seconds since the other site was at the latest position that this node has reached; None if
+            that is unknown, or if the node's site takes the writes.
         backlog: The number of transactions that the other site has reported, and that this node lacks.
         silence: The seconds since the other site last reported its position; None if it never did.
         problem: Why the node does not do what the record says.
@@ -104,7 +104,7 @@ class NodeState:
 
     @property
     def is_receiving(self) -> bool:
-        """Return whether the node may still apply changes from the other site."""
+        """Return whether the node might still apply changes from the other site."""
         return bool(self.receiver and (self.receiver.receives or self.receiver.applies))
 
     @property

@@ -1,4 +1,4 @@
-"""The files of this node: the record on disk, and the confirmation and the report in memory."""
+"""The files of this node. The record is on disk. The confirmation and the report are in /run, so in memory."""
 
 import json
 import os

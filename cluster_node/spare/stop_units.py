@@ -18,7 +18,7 @@ def main() -> None:
     if any(map(is_in_use, units)) and takes_writes():
         sys.exit("its server takes writes. Next: move them to another node with cluster switchover")
     stopped = []
-    for unit in filter(is_in_use, units):  # checked one by one, because a unit can stop with another one
+    for unit in filter(is_in_use, units):  # checked one by one, because stopping one unit can stop another
         subprocess.run(["systemctl", "-q", "disable", "--now", unit], check=True)
         stopped.append(unit)
     if stopped:

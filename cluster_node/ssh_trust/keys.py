@@ -120,7 +120,7 @@ def problems(entry: pwd.struct_passwd | None, *, over_ssh: bool) -> Iterator[str
             "have no effect. Add this line at its top: Include /etc/ssh/sshd_config.d/*.conf"
         )
     if entry is None:
-        yield "The account for SSH between nodes does not exist. Apply role base first, which creates it."
+        yield "The account for SSH between nodes does not exist. Apply role base first to create it."
     caller = os.environ.get("SUDO_USER") or "root"
     if over_ssh and not can_use_a_key(caller):
         yield (

@@ -70,7 +70,7 @@ def check(server: Server, settings: Settings, wanted: Database, experience: Expe
 
 
 def applied_position(server: Server, wanted: Database) -> str:
-    """Return the position of the copy, without local transactions of nodes.
+    """Return the position of the copy, leaving out the local transactions of the database's nodes.
 
     Until a new copy replicates for the first time, its position is read from a file.
     """

@@ -1,4 +1,4 @@
-"""Stop a copy from applying changes, and let it continue."""
+"""Hold a copy, so that it applies no changes, and release it again."""
 
 import os
 import time
@@ -14,7 +14,7 @@ PAUSE_SECONDS = 0.5
 
 
 def hold(name: str) -> dict[str, str]:
-    """Stop applying changes, even after a restart, and continue to receive them. Return the position.
+    """Stop applying changes, but keep receiving them. Return the position. The hold survives a restart.
 
     The copy's follow service may have decided to start replication just before the hold file was created. The SQL
     thread is therefore stopped a second time, after a pause.

@@ -44,8 +44,8 @@ def best_source(
 ) -> CopySource | None:
     """Return the best source, or None if no node has all transactions of the copy.
 
-    The current source is kept, unless it fails, or it is the primary and a replica is available. A node whose
-    binary logs begin after the copy's position, for example because it was cloned, is the last resort.
+    The current source is kept, except in two cases: it fails, or it is the primary and a replica is available. A
+    node whose binary logs begin after the copy's position, for example because it was cloned, is the last resort.
 
     Args:
         current: The copy's replication status, which names its current source.

@@ -25,7 +25,7 @@ from typing import Any
 
 UNIT = "cluster-upgrade.service"
 LOG = "/var/log/cluster-upgrade.log"
-# Packages restart their own services. needrestart would restart others in the middle of an upgrade.
+# needrestart is suspended, as it would restart unrelated services mid-upgrade. Packages restart their own.
 ENVIRONMENT = ("DEBIAN_FRONTEND=noninteractive", "NEEDRESTART_MODE=l", "NEEDRESTART_SUSPEND=1", "LC_ALL=C.UTF-8")
 APT = (
     *("apt-get", "--yes", "--quiet", "-o", "DPkg::Lock::Timeout=600"),
@@ -112,8 +112,8 @@ def install(versions: dict[str, str]) -> None:
 def upgrade_release(old: str, new: str) -> None:
     """Upgrade to a new Debian release, in the two steps that its release notes recommend.
 
-    If the mirrors do not have the new release, or it would remove packages of the user, the package sources are
-    restored.
+    The package sources are restored if the mirrors do not have the new release, or if the upgrade would remove
+    packages that the user installed.
     """
     refuse_full_disk()
     complete_interrupted()
@@ -139,9 +139,9 @@ def upgrade_release(old: str, new: str) -> None:
 
 
 def sources_before(old: str) -> dict[str, str] | None:
-    """Return the package sources to restore if the new release is refused; None if it is partly installed.
+    """Return the package sources to restore if the new release is refused; None if its installation has begun.
 
-    They are stored before the first change, because an interrupted upgrade may have changed them already.
+    The sources are saved to a file before the first change, so that a rerun after an interruption still has them.
     """
     if not read(UNFINISHED):
         found = {path: text for path in sources() if re.search(rf"\b{old}\b", text := read(path))}
@@ -197,7 +197,7 @@ def write(path: str, text: str) -> None:
 
 
 def complete_interrupted() -> None:
-    """Complete an interrupted installation. A failure is ignored, as the version to be installed may work."""
+    """Complete an interrupted installation. Ignore a failure, as installing the requested version can fix it."""
     with suppress(UpgradeError):
         in_unit(["dpkg", "--configure", "-a", "--force-confdef", "--force-confold"])
 

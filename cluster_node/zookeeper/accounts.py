@@ -1,7 +1,7 @@
 """Accounts of applications, and their rights on keys.
 
 ZooKeeper has no list of accounts: each ACL entry ("right") names an account and a hash of its password. Rights on
-a key do not extend to the keys below it, which belong to the application that creates them.
+a key do not extend to the keys below it. Those keys belong to the application that creates them.
 """
 
 import json

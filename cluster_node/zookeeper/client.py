@@ -39,7 +39,7 @@ class ZooKeeperError(RefusedError):
 
 
 class Client:
-    """A session with one member, which must have a majority. All methods raise ZooKeeperError.
+    """A session with one member. That member must reach a majority. All methods raise ZooKeeperError.
 
     Args:
         settings: The settings of the node that runs this program.
@@ -85,7 +85,7 @@ class Client:
         return answer
 
     def get(self, path: str) -> tuple[bytes, int]:
-        """Return the value of a key, and the number of its last change."""
+        """Return the value of a key, and the transaction id (zxid) of its last change."""
         answer = self.call(GET, path, False)
         value, _ = answer.blob(), answer.number("q")
         return value, answer.number("q")

@@ -29,7 +29,7 @@ def read(cluster: Client) -> dict[int, str]:
 
 
 def replace(cluster: Client, members: Members) -> None:
-    """Change the members in one step. A majority of the old ones and one of the new ones must agree.
+    """Change the members in one step. A majority of the old members and a majority of the new ones must agree.
 
     Raises ZooKeeperError. If the leader leaves, the answer can be lost.
     """

@@ -108,8 +108,8 @@ def join() -> dict[str, Any]:
 def remove_unreachable(settings: Mapping[str, Any], members: ensemble.Members) -> dict[int, str]:
     """Remove former members that this node cannot reach, and return the remaining members.
 
-    A machine that left the topology accepts no connections from new nodes. While it is the leader, no new node
-    can join.
+    A machine that left the topology accepts no connections from new nodes. As long as such a machine is the
+    leader, no new node can join.
     """
     leaving = [number for number in former(settings, members) if not accepts_members(members[number])]
     leaving = leaving[: len(members) - LEAST_MEMBERS]

@@ -45,7 +45,7 @@ class Answer:
         return int(found)
 
     def blob(self) -> bytes:
-        """Return bytes of any length."""
+        """Read a byte string that is preceded by its length."""
         length = max(0, self.number())
         self.position += length
         return self.data[self.position - length : self.position]

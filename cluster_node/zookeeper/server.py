@@ -22,8 +22,8 @@ CONFIGURATION = DATA / "configuration/zoo.cfg"
 NUMBER, MEMBERS = DATA / "myid", DATA / "configuration/members"
 # While this file exists, the ensemble has never been complete, so no application has used it.
 INCOMPLETE = FOLDER / "incomplete"
-# The unit starts only with data, or with this file. Otherwise, nodes that lost their data would start a new
-# ensemble.
+# The unit starts only if the node has data, or if this file exists. Without that condition, nodes that lost their
+# data would start a new ensemble.
 FIRST_START = Path("/run/cluster/zookeeper-first-start")
 START_SECONDS = 120.0
 ATTEMPT_SECONDS = 2.0

@@ -23,7 +23,7 @@ from cluster_node.zookeeper.temporary_server import TemporaryServer
 
 FILES, ABOUT = "version-2", "about.json"
 EPOCHS = ("acceptedEpoch", "currentEpoch")  # files with the epoch, which numbers the leader elections
-ELECTIONS = 10  # a restore adds this to the epoch; fewer elections happen while the service is being stopped
+ELECTIONS = 10  # a restore adds this to the epoch; it exceeds the number of elections while the service stops
 SECONDS = 60.0
 
 
@@ -87,7 +87,7 @@ def prove(folder: str) -> dict[str, int]:
 def put(folder: str, target: str) -> None:
     """Create this member's data below `target` from a snapshot. The restored members form a new ensemble.
 
-    The next leader gets a higher epoch than all earlier ones. Otherwise, clients would reject it.
+    The next leader gets a higher epoch than all earlier ones. Otherwise, clients would reject the new ensemble.
     """
     data = Path(f"{target}{DATA}")
     write_members(data, *new_members(settings_of_node()))

@@ -51,7 +51,7 @@ class TemporaryServer:
         stop(self.process, STOP_SECONDS)
 
     def write_certificate(self) -> None:
-        """Write a key, and a certificate for it that server and client present and trust."""
+        """Write a key and a self-signed certificate. Both server and client present and trust this certificate."""
         key, certificate = self.folder / "key.pem", self.folder / "cert.pem"
         names = ("-subj", "/CN=test", "-addext", f"subjectAltName=IP:{HOST}")
         kind = ("-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1", "-nodes")

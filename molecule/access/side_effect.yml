@@ -53,7 +53,7 @@
       vars:
         access_operators: "{{ hostvars[inventory_hostname].access_operators | rejectattr('name', 'eq', 'bob') }}"
 
-    - name: Check that only a locked account remains of bob
+    - name: Check that bob's account is locked, and has no processes, keys or sudo rules
       ansible.builtin.shell:
         cmd: |
           if pgrep -u bob; then echo "has processes"; fi

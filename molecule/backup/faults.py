@@ -76,7 +76,7 @@ def quota(count: int) -> Iterator[None]:
 
 
 def set_quota(count: str) -> None:
-    """Set the quota through the API of Swift, which accepts the same key."""
+    """Set the quota through Swift's own API. It accepts the same access key as the S3 API."""
     name, key = keys()
     trust = ssl.create_default_context(cafile=S3["authority"])
     connection = http.client.HTTPSConnection(STORE.hostname or "", STORE.port, context=trust)

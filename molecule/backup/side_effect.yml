@@ -53,7 +53,7 @@
       - /usr/local/lib/cluster/standby
     drift_works: python3 -IB /usr/local/lib/cluster/standby healthy main
   tasks:
-    - name: Restore a standby without data and with wrong settings
+    - name: Restore a standby that has lost its data and has wrong settings
       ansible.builtin.include_tasks: ../shared/tasks/repair.yml
       vars:
         drift_role: standby
@@ -61,7 +61,7 @@
           systemctl stop cluster-standby@main mariadb@main; rm -rf /var/lib/cluster-standby/main/data;
           sed -i 's/delay.*/delay": 5,/' /etc/cluster/standby.json
 
-    - name: Repair a standby without delay or source, and remove one that is not in the topology
+    - name: Repair a standby that lost its delay and stopped replicating, and remove one that is not in the topology
       ansible.builtin.include_tasks: ../shared/tasks/repair.yml
       vars:
         drift_role: standby

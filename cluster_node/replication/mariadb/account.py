@@ -12,7 +12,7 @@ DOORBELL = "cluster-doorbell"
 
 
 def replication_statements(server: Server, settings: Settings) -> Iterator[Statement]:
-    """Yield statements that give the account for replication its passwords and its only privilege."""
+    """Yield statements that give the replication account its passwords and its only privilege."""
     account, hashes = f"`{settings.user}`@`%`", [password_hash(each) for each in settings.passwords]
     clause = " OR ".join(f"mysql_native_password USING '{each}'" for each in hashes)
     exists = server.rows("SELECT 1 FROM mysql.global_priv WHERE user = %s AND host = '%%'", settings.user)

@@ -102,7 +102,7 @@ def last_lines(path: str) -> str:
 
 
 def receive_files(settings: Settings, donor: str) -> tuple[str, int]:
-    """Receive the files of the donor. Return its history and the number of bytes. Raises RefusedError."""
+    """Receive the donor's files. Return the donor's history and the number of bytes. Raises RefusedError."""
     own = settings.address(settings.node)
     address = f"OPENSSL-LISTEN:{PORT},bind={own},reuseaddr,{tls_options(settings, donor)}"
     words = ["socat", "-u", f"{address},accept-timeout={OTHER_SECONDS}", "STDOUT"]
@@ -128,7 +128,7 @@ def receive_files(settings: Settings, donor: str) -> tuple[str, int]:
 
 
 def collect_errors(line: subprocess.Popen[bytes]) -> list[bytes]:
-    """Return a list that gets the error output of a process when it ends."""
+    """Return a list to which a thread appends the error output of the process once the process ends."""
     errors: list[bytes] = []
     assert line.stderr
     threading.Thread(target=lambda stream: errors.append(stream.read()), args=(line.stderr,), daemon=True).start()
@@ -174,7 +174,7 @@ def position_file(folder: str) -> str | None:
 
 
 def position_of(folder: str) -> str:
-    """Return the position of a copy: the third column (mariabackup's documentation, "Files Created")."""
+    """Return a copy's position: column 3 of its position file (mariabackup's documentation, "Files Created")."""
     fields = Path(position_file(folder) or "").read_text(encoding="utf-8").split()
     return fields[2] if len(fields) > 2 else ""
 

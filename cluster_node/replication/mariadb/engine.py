@@ -89,7 +89,7 @@ class MariaDB(Engine):
         return gtid.contains(server.value("SELECT @@gtid_binlog_state"), position)
 
     def extra_transactions(self, server: Server, settings: Settings, node: str) -> str:  # noqa: ARG002
-        """Return nothing. With gtid_strict_mode, MariaDB itself refuses to replicate in that case."""
+        """Return "". With gtid_strict_mode, MariaDB itself refuses to replicate if it has extra transactions."""
         return ""
 
     def change_password(self, server: Server, password: str) -> None:

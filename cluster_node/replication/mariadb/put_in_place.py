@@ -1,8 +1,8 @@
 """Replace the data directory with a received copy. The previous data is kept.
 
-A data directory that is a mount point cannot be renamed. Its previous data moves to a subdirectory instead, in
-which the copy also arrives. The server and mariabackup skip that subdirectory (`ignore_db_dirs`); they would take
-any other subdirectory for a schema.
+A data directory that is a mount point cannot be renamed. Its previous data moves to a subdirectory instead, and
+the copy arrives there too. The server and mariabackup skip that subdirectory (`ignore_db_dirs`); they would treat
+any other subdirectory as a schema.
 """
 
 import os

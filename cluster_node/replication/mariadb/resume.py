@@ -28,7 +28,7 @@ STUCK_SECONDS = 30  # the source is considered lost after this time without new 
 
 
 def resume(server: Server, source: ReplicaStatus) -> str:
-    """Start replication. Return the errors of applying the relay log."""
+    """Start replication. Return any errors that occurred while applying the relay log."""
     if source.delay and received_again(server, source):
         return ""
     return apply_and_start(server)

@@ -1,4 +1,4 @@
-"""The account on MySQL for replication. MySQL can store two passwords of an account."""
+"""The replication account on MySQL. MySQL can store two passwords per account."""
 
 from collections.abc import Iterator
 

@@ -24,8 +24,8 @@ from cluster_node.replication.settings import Settings, read_settings
 
 OTHER_SECONDS = 120  # how long to wait for the other node to be ready
 COPY_SECONDS = 86400
-# Errors that are worth a retry. They occur when the donor's server restarts, which it does if its commits were
-# waiting for replicas. A clone that began before that restart cannot be continued.
+# Errors that are worth a retry. They occur when the donor's server restarts. The donor restarts if its commits
+# were waiting for replicas. A clone that began before that restart cannot be continued.
 TEMPORARY = ("Connect failed", "could not find existing clone")
 CONNECTION_LOST = (2006, 2013)  # expected, because the server restarts after the clone
 PROGRESS = (
@@ -64,7 +64,7 @@ def receive(donor: str, source: str) -> dict[str, Any]:
 
 
 def start_empty_server() -> str:
-    """Start a server without data. Return the directory with the previous data, "" if there was none."""
+    """Start an empty server. Return the directory with the previous data, "" if there was none."""
     disposable = old_data.is_disposable()
     if disposable and not paths.is_empty() and not os.path.exists(paths.incomplete_copy_file()):
         service.start()
@@ -82,7 +82,10 @@ def start_empty_server() -> str:
 
 
 def keep_data() -> str:
-    """Move the data to a new directory next to the data directory, and return that. A mount point is copied."""
+    """Move the data to a new directory next to the data directory, and return the new directory.
+
+    If the data directory is a mount point, the data is copied instead.
+    """
     aside = old_data.new_folder()
     if not os.path.ismount(paths.DATA):
         os.rename(paths.DATA, aside)
@@ -144,7 +147,10 @@ def execute_clone(server: Server, errors: list[str], sql: str, *values: str) -> 
 
 
 def watch(connection: int, errors: list[str]) -> None:
-    """Record the progress, and stop the copy if the disk is too small. performance_schema may be off."""
+    """Record the progress, and stop the copy if the disk is too small.
+
+    If performance_schema is off, the size of the data directory is recorded as the progress.
+    """
     try:
         server = service.connect(5)
         row = server.rows(PROGRESS)[0]

@@ -17,5 +17,5 @@ ENGINES: Mapping[tuple[str, str], Callable[[Pair], Engine]] = {
 
 
 def engine_of(pair: Pair) -> Engine:
-    """Return the access to this node's server."""
+    """Return the Engine that reads and changes this node's server."""
     return ENGINES[pair.engine, pair.mode](pair)

@@ -49,7 +49,8 @@ class Engine(ABC):
         writable, receiver = self.is_writable(server), self.receiver(server)
         if (place := self.membership(server, busy=writable or bool(receiver))) is None:
             return NodeState(node, site, term, writable=writable, receiver=receiver)
-        # The history is read last. With a newer position than history, the node would seem to have its own writes.
+        # Read the history last. If the position were newer than the history, the node would seem to have made
+        # writes of its own.
         if not writable:
             self.catch_up(server)
         position = self.position(server)
@@ -88,7 +89,7 @@ class Engine(ABC):
         server.execute("SET GLOBAL read_only = OFF")
 
     def write_history(self, server: Server, own: NodeState, after: str | None) -> None:
-        """Record in the database that this site writes it.
+        """Record in the database that this site is now its writer.
 
         `after` is the last transaction of the database, or None if applications are writing.
         """
@@ -109,7 +110,7 @@ class Engine(ABC):
 
     @abstractmethod
     def membership(self, server: Server, *, busy: bool) -> Membership | None:
-        """Return the place of the server; None if it is no working member of its site.
+        """Return the place of the server; None if it is not a working member of its site.
 
         `busy` is true if the server takes writes, or replicates from the other site.
         """

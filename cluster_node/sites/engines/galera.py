@@ -29,14 +29,15 @@ class Galera(MariaDB):
         server.execute("SET STATEMENT wsrep_sync_wait = 1 FOR SELECT 1")
 
     def prepare(self, server: Server, own: NodeState) -> None:
-        """Set the GTID domain. After all nodes have crashed, Galera uses domain 0, but reports this one."""
+        """Set the GTID domain again. After a crash of all nodes, Galera uses 0 but reports the configured one."""
         if not own.writable:
             server.execute("SET GLOBAL wsrep_gtid_domain_id = %s", self.pair.domain)
 
     def set_server_id(self, server: Server, number: int) -> None:
-        """See the base class. The group must not write meanwhile, and keeps its own id for GTIDs.
+        """See the base class. The group must not write during the change. Its GTIDs keep the group's own id.
 
-        Galera allows the change only without its GTIDs. One statement does it all, so it cannot stop half-way.
+        Galera allows the change only while wsrep_gtid_mode is off. All three steps are in one statement, so that
+        the change cannot stop half-way.
         """
         server.execute(
             "BEGIN NOT ATOMIC SET GLOBAL wsrep_gtid_mode = OFF; SET GLOBAL server_id = %s;"
@@ -47,8 +48,8 @@ class Galera(MariaDB):
     def write_history(self, server: Server, own: NodeState, after: str | None) -> None:
         """See the base class. Raises RefusedError if the write gets a wrong GTID.
 
-        Galera's counter does not include transactions from the other site. If it is not set, the site reuses their
-        numbers, and the other site skips its writes without an error.
+        Galera's counter does not include transactions from the other site. Unless the counter is set, this site
+        reuses their sequence numbers, and the other site silently skips this site's writes.
         """
         domain = self.pair.domain
         last = gtid.last_sequences(after or "").get(domain, 0)

@@ -36,7 +36,10 @@ class GroupReplication(MySQL):
         return Membership(members, is_primary and (busy or bool(server.value(HAS_APPLIED_ALL))))
 
     def prepare(self, server: Server, own: NodeState) -> None:
-        """Keep the group from making a new primary writable. Only a primary on which root may write can do so."""
+        """Keep the group from making a new primary writable.
+
+        This setting can be changed only on the primary, and only while super_read_only is off.
+        """
         if own.may_write and server.value(OPENS_PRIMARIES) and not server.value("SELECT @@super_read_only"):
             server.execute(f"SELECT group_replication_disable_member_action({ACTION})")
 

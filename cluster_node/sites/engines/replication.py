@@ -22,7 +22,7 @@ class Replication(Engine):
     `cluster` appoints a primary by enabling semi-synchronous replication on it. A restart undoes that.
     """
 
-    primary_prefix: ClassVar[str]  # the beginning of the names of a semi-synchronous primary's variables
+    primary_prefix: ClassVar[str]  # prefix of the variable names for a semi-synchronous primary
     replica_prefix: ClassVar[str]
 
     @abstractmethod
@@ -30,14 +30,14 @@ class Replication(Engine):
         """Return the replication from the primary of this site."""
 
     def membership(self, server: Server, *, busy: bool) -> Membership | None:
-        """See the base class. The members are the primary and this node. A delayed replica is no member."""
+        """See the base class. The members are the primary and this node. A delayed replica is not a member."""
         node = self.pair.node
         if source := self.local_source(server):
             works = source.io == source.sql == "Yes" and not source.delay
             return Membership((self.pair.node_at(source.host), node), may_write=False) if works else None
         if not server.value(f"SELECT @@{self.primary_prefix}_enabled"):
             return None
-        # A primary without replicas may have been replaced by one of them.
+        # A primary with no connected replica may have been replaced in a failover, so it must not begin to write.
         clients = server.rows("SHOW GLOBAL STATUS LIKE %s", f"{self.primary_prefix}_clients")[0]["Value"]
         is_handing_over = has_resigned() and not os.path.exists(self.fence)
         return Membership((node,), not is_handing_over and (busy or clients != "0"))
