@@ -4,6 +4,6 @@
   gather_facts: false
   become: true
   tasks:
-    - name: Undo all changes that the node has on record, while the other nodes continue
+    - name: Undo all changes that the node has on record, while the other nodes keep running
       cluster.core.undo:
         restart_previous: false

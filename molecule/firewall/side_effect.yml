@@ -11,7 +11,7 @@
       systemctl is-active cluster-firewall && nft list chain inet cluster input | grep -q 'policy drop'
       && ! nft list chain inet cluster input | grep -q 4444
   tasks:
-    - name: Repair a node without rules and with an invalid rules file, and remove a rule that was added by hand
+    - name: Repair a node that has no rules and an invalid rules file, and remove a rule that was added by hand
       ansible.builtin.include_tasks: ../shared/tasks/repair.yml
       vars:
         drift_break: "{{ gone if drift_on_first else added }}"

@@ -1,5 +1,5 @@
 ---
-# Two nodes with SSH. One has an additional port of an application.
+# Two nodes with SSH. One also opens a port for an application.
 name: m-firewall
 provider: podman
 network: {subnet: 10.89.118.0/24}

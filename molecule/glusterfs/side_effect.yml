@@ -67,7 +67,7 @@
     drift_works: >-
       python3 -c 'import socket; socket.create_connection(("{{ nfs_ganesha_address }}", 2049), 1)'
   tasks:
-    - name: Repair a server with another configuration
+    - name: Repair a server that has an invalid configuration
       ansible.builtin.include_tasks: ../shared/tasks/repair.yml
       vars:
         drift_role: nfs_ganesha

@@ -19,7 +19,7 @@
         dest: "{{ lookup('ansible.builtin.env', 'MOLECULE_EPHEMERAL_DIRECTORY') }}/key.asc"
         flat: true
 
-    - name: Repair a Grafana with anonymous access and without a dashboard
+    - name: Repair a Grafana that allows anonymous access and has lost a dashboard
       ansible.builtin.include_tasks: ../shared/tasks/repair.yml
       vars:
         drift_break: >-

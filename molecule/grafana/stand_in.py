@@ -22,7 +22,7 @@ from pathlib import Path
 
 
 def expanded(value):
-    """Return a text in which the stripped content of files replaces `$__file{PATH}`."""
+    """Replace each `$__file{PATH}` in a value with the stripped content of the file."""
     return re.sub(r"\$__file\{([^}]+)\}", lambda found: Path(found[1]).read_text().strip(), value)
 
 
@@ -61,7 +61,7 @@ class Settings:
 
 
 def query(source, path):
-    """Return the answer of a data source to a request with its client certificate."""
+    """Query a data source with the client certificate from its settings, and return the response body."""
     texts = {name: expanded(value) for name, value in source["secureJsonData"].items()}
     context = ssl.create_default_context(cadata=texts["tlsCACert"])
     with tempfile.NamedTemporaryFile("w", suffix=".pem") as both:

@@ -27,7 +27,7 @@
           {{ works }} && ! mysql -BNe 'SHOW GRANTS FOR reader' | grep -w DROP &&
           mysql -BNe 'SHOW CREATE USER writer' | grep -w SSL
 
-    - name: Restore a node without data from a copy
+    - name: Restore a node that lost its data by cloning another member
       ansible.builtin.include_tasks: ../shared/tasks/repair.yml
       vars:
         drift_break: >-
@@ -42,7 +42,7 @@
       when: drill
       ansible.builtin.include_tasks: ../shared/tasks/repair.yml
       vars:
-        # A test cannot cause this deadlock. The check therefore looks for another state, here `User sleep`.
+        # A test cannot cause this deadlock, so make the check treat the state `User sleep` as a stuck commit.
         stuck: |
           import sys, time
           sys.path.insert(0, "/usr/local/lib/cluster/group-member")

@@ -14,7 +14,7 @@
       && exit 0; sleep 0.1; done; exit 1
     config: /etc/keepalived/keepalived.conf
   tasks:
-    - name: Repair a stopped keepalived with an invalid configuration and without a script, and one with another configuration
+    - name: Repair a stopped keepalived that has an invalid configuration and a missing script, and one with a wrong router ID
       ansible.builtin.include_tasks: ../shared/tasks/repair.yml
       vars:
         drift_break: "{{ stopped if drift_on_first else other }}"

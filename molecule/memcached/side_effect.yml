@@ -9,7 +9,7 @@
     drift_files: [/etc/systemd/system/memcached.service.d]
     drift_works: systemctl is-active memcached
   tasks:
-    - name: Repair a stopped server with other options
+    - name: Repair a stopped server that has a wrong port
       ansible.builtin.include_tasks: ../shared/tasks/repair.yml
       vars:
         drift_break: "sed -i 's/--port=[0-9]*/--port=1/' {{ drift_files[0] }}/*; systemctl stop memcached"

@@ -11,14 +11,14 @@
     storage: "{{ hostvars[inventory_hostname]['network_interfaces'][0]['addresses'][0] }}"
     drift_works: ip -4 address show eno1 | grep -qF '{{ storage }}' && ip link show eno1 | grep -q 'state UP'
   tasks:
-    - name: Repair an interface without its address and with an edited file
+    - name: Repair an interface that lost its address and whose file was edited
       ansible.builtin.include_tasks: ../shared/tasks/repair.yml
       vars:
         drift_break: >-
           ip address del {{ storage }} dev eno1; echo Nonsense=1 >> /etc/systemd/network/05-cluster-eno1.network;
           touch /etc/systemd/network/05-cluster-gone.network
 
-    - name: Repair a node without networkd and without its address
+    - name: Repair a node where networkd is stopped and the address is missing
       ansible.builtin.include_tasks: ../shared/tasks/repair.yml
       vars:
         drift_break: systemctl stop systemd-networkd.socket systemd-networkd; ip address flush dev eno1

@@ -1,4 +1,4 @@
-# A time server without a virtual IP, which is also the monitoring node.
+# One node that is both the time server and the monitoring node. It has no virtual IP.
 name: m-node-exporter
 provider: podman
 network: {subnet: 10.89.85.0/26}

@@ -11,7 +11,7 @@
     drift_works: "{{ step }} check_server && {{ step }} check_sentinel"
     first: "[ \"$(hostname)\" = {{ redis_servers[0]['name'] }} ]"
   tasks:
-    - name: Apply other settings and accounts without a restart
+    - name: Change settings and accounts without a restart
       ansible.builtin.include_tasks: ../shared/tasks/settings.yml
       vars:
         redis_memory_megabytes: 65

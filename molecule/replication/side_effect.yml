@@ -37,7 +37,7 @@
         drift_break: >-
           [ "$(hostname)" != db1 ] || { systemctl kill --signal=KILL mariadb; systemctl stop mariadb; }
 
-    - name: Repair an account with too many rights, and a replica without its delay, without a restart
+    - name: Revoke excess rights and restore the delay of a replica, without a restart
       ansible.builtin.include_tasks: ../shared/tasks/repair.yml
       vars:
         drift_break: >-

@@ -10,7 +10,7 @@
     drift_works: sshd -T | grep -qx 'passwordauthentication no'
     config: /etc/ssh/sshd_config.d/00-cluster.conf
   tasks:
-    - name: Repair a server with invalid settings and without its certificate authority, and one that runs with other settings
+    - name: Repair a server that has invalid settings and no certificate authority, and one that accepts passwords
       ansible.builtin.include_tasks: ../shared/tasks/repair.yml
       vars:
         drift_break: "{{ invalid if drift_on_first else other }}"

@@ -1,4 +1,4 @@
-# Three nodes with all services that store data for applications, apart from databases, and with log collection.
+# Three nodes with log collection and with all services that store application data, except databases.
 name: m-stores
 provider: podman
 network: {subnet: 10.89.184.0/24}

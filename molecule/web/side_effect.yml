@@ -10,7 +10,7 @@
     drift_works: systemctl is-active {{ drift_unit }} && {{ drift_get }} http://127.0.0.1/healthz
     config: /etc/{{ drift_unit }}/{{ drift_unit }}.conf
   tasks:
-    - name: Repair a stopped web server with an invalid configuration and without a page
+    - name: Repair a stopped web server that has an invalid configuration and a missing page
       ansible.builtin.include_tasks: ../shared/tasks/repair.yml
       vars:
         drift_break: "echo 'http {' > {{ config }}; rm /srv/www/pages-*/index.html; systemctl stop {{ drift_unit }}"

@@ -1,7 +1,7 @@
 ---
 # A node writes log lines while the endpoints fail: they stop, then Elasticsearch refuses the password and Loki shows an
 # untrusted certificate. The log shippers are killed, too. In the end, each endpoint must have every line once, although
-# both receivers send it.
+# both receivers send each line.
 - name: Stop the endpoints, and write log lines
   ansible.builtin.shell:
     executable: /bin/bash
@@ -14,7 +14,7 @@
   when: not logs_receives
   changed_when: true # it stops the endpoints
 
-- name: Check that receivers store all lines and report the endpoints
+- name: Check that receivers store all lines and report that the endpoints are down
   ansible.builtin.shell:
     executable: /bin/bash
     cmd: |

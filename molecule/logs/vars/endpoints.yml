@@ -1,5 +1,6 @@
 ---
-# The endpoints run on the node that receives no logs, and use its certificate. prepare.yml lets the receivers trust it.
+# The endpoints run on the node that receives no logs, and use that node's certificate.
+# prepare.yml makes the receivers trust the certificate.
 endpoint_node: "{{ groups['logs'] | map('extract', hostvars) | rejectattr('logs_receives') | map(attribute='inventory_hostname') | first }}"
 endpoint_address: "{{ hostvars[endpoint_node]['ansible_host'] }}"
 endpoints: /var/lib/endpoints

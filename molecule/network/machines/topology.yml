@@ -1,6 +1,6 @@
 ---
-# Two machines with two additional interfaces. On b, ifupdown manages them.
-# Containers may have no bonds and VLANs. tests/audit/test_network_vm.py tests those in a virtual machine.
+# Two machines with two additional interfaces. On node b, ifupdown manages both.
+# Containers might not support bonds or VLANs, so tests/audit/test_network_vm.py tests them in a virtual machine.
 name: m-network
 network: {subnet: 10.89.109.0/24}
 networks:

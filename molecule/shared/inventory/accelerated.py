@@ -1,4 +1,4 @@
-"""Read topology.yml as `cluster up` does: Mitogen starts one Python process on each node instead of two."""
+"""Read topology.yml as `cluster up` does, so that Mitogen starts one Python process per node instead of two."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from ansible_collections.cluster.core.plugins.inventory.topology import Inventor
 DOCUMENTATION = r"""
 name: accelerated
 short_description: Read the topology.yml of a scenario
-description: scripts/molecule enables this plugin instead of cluster.core.topology if it uses Mitogen.
+description: When Mitogen is used, scripts/molecule enables this plugin instead of cluster.core.topology.
 options: {}
 author: the cluster maintainers
 """

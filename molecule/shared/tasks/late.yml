@@ -1,6 +1,6 @@
 ---
-# Writes on the primary (db1). The delayed replica (db3) receives the change, does not show it, even after a restart, and
-# applies it on request. drift_unit is also the name of the client program.
+# Writes on the primary (db1). The delayed replica (db3) must receive the change but apply it only on request, even
+# after a restart. drift_unit is also the name of the client program.
 - name: Write on the primary, and check the replicas
   ansible.builtin.shell:
     executable: /bin/bash

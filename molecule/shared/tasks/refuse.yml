@@ -1,6 +1,6 @@
 ---
 # Applies the role with wrong variables, which the caller sets. The role must fail and change nothing. drift_words is a
-# pattern for the error; by default, the program that checks the configuration reports it.
+# pattern that the error must match. The default matches the error of a failed configuration check.
 - name: Record the files and the service
   ansible.builtin.shell:
     cmd: |

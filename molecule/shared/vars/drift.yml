@@ -13,7 +13,7 @@ drift_show_service: >-
   {{ 'systemctl show -p ActiveState,MainPID,InvocationID,StateChangeTimestampMonotonic ' ~ drift_unit
      if drift_unit else 'true' }}
 
-# Shell command that requests the URL written after it, and fails without a page. Nodes have no curl.
+# Shell command that requests the URL given as its argument, and fails if the request fails. Nodes have no curl.
 drift_get: python3 -c 'import sys, urllib.request; urllib.request.urlopen(sys.argv[1], timeout=3)'
 
 # Whether this is the first node of the play. Some tests break it differently from the other nodes.

@@ -7,7 +7,7 @@
   check_mode: false # runs in check mode too, but then only reports
   changed_when: (__access_accounts.stdout | from_json).done | length > 0 # the program lists the changes that it made
 
-- name: Stop if an account with the name of an operator is not managed by this role
+- name: Stop if an operator's name belongs to an account that this role does not manage
   ansible.builtin.fail:
     msg: "{{ (__access_accounts.stdout | from_json).problems | join(' ') }}"
   when: (__access_accounts.stdout | from_json).problems | length > 0

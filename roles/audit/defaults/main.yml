@@ -12,5 +12,5 @@ audit_certificate: /etc/cluster/certificates/audit
 audit_authority: /etc/cluster/certificates/ca.pem
 # Days for which a collector keeps records.
 audit_keep_days: 180
-# Maximum size of the queue on a node's disk for each collector that is unreachable.
+# Maximum size of each disk queue. A node has one queue per collector, and it grows while the collector is unreachable.
 audit_spool_size: 256m

@@ -28,6 +28,6 @@ backup_databases: []
 # The file sets that are backed up: files of nodes (role backup_files), or snapshots of services. meta/argument_specs.yml
 # describes their fields.
 backup_sets: []
-# Server packages that restore tests of services need, and the units of those packages, which are masked.
+# Server packages that are needed to test snapshots of services, and their systemd units. The role masks the units.
 backup_test_packages: []
 backup_test_units: []

@@ -86,7 +86,7 @@ argument_specs:
           binlogs_seconds:
             type: int
             required: true
-            description: How many seconds into the past the database can be restored to any moment.
+            description: How far back point-in-time recovery is possible, in seconds.
       backup_databases:
         type: list
         elements: dict
@@ -177,7 +177,7 @@ argument_specs:
       backup_test_packages:
         type: list
         elements: str
-        description: Server packages that restore tests of services need.
+        description: Server packages that are needed to test snapshots of services.
       backup_test_units:
         type: list
         elements: str

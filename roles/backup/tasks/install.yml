@@ -4,7 +4,7 @@
     name: "{{ __backup_packages[backup_engine] + backup_test_packages }}"
   register: __backup_install
 
-- name: Prevent the start of the servers outside of restore tests
+- name: Mask the server units, so that servers run only for restore tests
   ansible.builtin.systemd_service:
     name: "{{ item }}"
     masked: true

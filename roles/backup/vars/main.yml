@@ -3,7 +3,7 @@ __backup_packages:
   mariadb: [mariadb-backup, mariadb-client, mariadb-server, python3-pymysql, restic]
   mysql: [mysql-client, mysql-server, python3-pymysql, restic]
 
-# These units are masked, because only the backup program may start a server, for restore tests.
+# These units are masked, because a server must run only when the backup program starts it for a restore test.
 __backup_masked:
   mariadb: [mariadb.service, mariadb.socket, mariadb-extra.socket]
   mysql: [mysql.service]

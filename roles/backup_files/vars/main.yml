@@ -5,7 +5,7 @@ __backup_files_settings: /etc/cluster/backup-files.json
 __backup_files_unit: /etc/systemd/system/cluster-backup-files.service
 # `cluster restore NAME --to cluster` runs this program.
 __backup_files_exchange: /usr/local/lib/cluster/files-exchanger
-# Earlier versions installed the program as this single file. The role removes it.
+# Earlier versions installed the program as this single file. The role removes the file.
 __backup_files_old_exchange: /usr/local/lib/cluster/files-exchange
 # Programs that write and restore snapshots of services.
 __backup_files_snapshots: >-

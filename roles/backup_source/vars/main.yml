@@ -3,7 +3,7 @@ __backup_source_packages:
   mariadb: [mariadb-backup, python3-pymysql]
   mysql: [python3-pymysql]
 
-# MySQL writes copies to this directory first; its AppArmor profile allows that.
+# MySQL stages copies in this directory, because its AppArmor profile allows it to write there.
 __backup_source_folders:
   mariadb: []
   mysql: [/var/lib/mysql-files]
@@ -14,5 +14,5 @@ __backup_source_settings: /etc/cluster/backup-source.json
 __backup_source_unit: /etc/systemd/system/cluster-backup-source.service
 # `cluster restore` runs this program.
 __backup_source_exchange: /usr/local/lib/cluster/exchanger
-# Earlier versions installed the program as this single file. The role removes it.
+# Earlier versions installed the program as this single file. The role removes the file.
 __backup_source_old_exchange: /usr/local/lib/cluster/exchange

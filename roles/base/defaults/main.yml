@@ -18,11 +18,12 @@ base_locale: C.UTF-8
 base_units: []
 # Additional units that are stopped if they are not in base_units.
 base_removable_units: []
-# The administrator's account with sudo, which Ansible uses as well, and public keys to add to it. Existing keys are kept.
+# The administrator's account, and public keys to add to it. The account has sudo rights, and Ansible also logs in
+# with it. Existing keys are kept.
 base_admin_user: admin
 base_admin_keys: []
 # Free space in MB that each disk must have: base_install_mb if packages must be installed, otherwise base_spare_mb.
 base_install_mb: 500
 base_spare_mb: 100
-# Permitted difference from the control machine's clock, in seconds. If it is larger, certificates may seem invalid.
+# Permitted difference from the control machine's clock, in seconds. A larger one can make certificates seem invalid.
 base_clock_tolerance: 300

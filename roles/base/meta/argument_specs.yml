@@ -8,7 +8,7 @@ argument_specs:
         description: Name of this node, without a domain.
       base_domain:
         type: str
-        description: Domain of the cluster, which also names its block in /etc/hosts.
+        description: Domain of the cluster. It is also the name of the cluster's block in /etc/hosts.
       base_hosts:
         type: list
         elements: dict
@@ -89,7 +89,7 @@ argument_specs:
         description: Additional units that are stopped if they are not in base_units.
       base_admin_user:
         type: str
-        description: Administrator's account with sudo, which Ansible uses as well.
+        description: Administrator's account. It has sudo rights, and Ansible also logs in with it.
       base_admin_keys:
         type: list
         elements: str

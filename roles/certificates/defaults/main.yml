@@ -8,5 +8,5 @@ certificates_scope:
   names: []
   networks: []
 
-# Validity of a certificate. It is renewed in the last third of this time.
+# Lifetime of a certificate. A certificate is renewed in the last third of its lifetime.
 certificates_life_seconds: 7776000

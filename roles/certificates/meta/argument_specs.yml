@@ -60,4 +60,4 @@ argument_specs:
             description: Networks in CIDR form.
       certificates_life_seconds:
         type: int
-        description: Validity of a certificate in seconds. It is renewed in the last third of this time.
+        description: Lifetime of a certificate in seconds. A certificate is renewed in the last third of its lifetime.

@@ -1,7 +1,7 @@
 ---
 argument_specs:
   main:
-    short_description: Delay and lose packets between the sites of a lab
+    short_description: Delay and drop packets between the sites of a lab
     options:
       distance_round_trip_ms:
         type: int
@@ -16,4 +16,4 @@ argument_specs:
       distance_moving_addresses:
         type: list
         elements: str
-        description: Virtual IPs that can be at this site or at another one. Their holder delays the packets that they send.
+        description: Virtual IPs that can be at this site or at another one. Packets from them are delayed by the sender.

@@ -1,7 +1,7 @@
 ---
 galaxy_info:
   author: the cluster maintainers
-  description: Delays and loses packets between the sites of a lab
+  description: Delays and drops packets between the sites of a lab
   license: Apache-2.0
   min_ansible_version: '2.19'
   platforms:

@@ -4,7 +4,7 @@
     files: "{{ __etcd_files + lookup('cluster.core.program', 'etcd.main', path=__etcd_program) }}"
   vars:
     __etcd_files:
-      # This file comes first, because its check refuses a node that already runs an etcd of its own.
+      # This file comes first, because its check fails if the node runs an etcd that this role did not set up.
       - path: "{{ __etcd_drop_ins }}/50-cluster.conf"
         content: "{{ lookup('cluster.core.template', 'drop-in.conf.j2') }}"
         validate: "{{ __etcd_refuse_others }}"

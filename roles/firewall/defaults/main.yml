@@ -1,5 +1,5 @@
 ---
-# Whether to filter packets. false removes the rules.
+# Whether to filter packets. If false, the role removes the rules.
 firewall_enabled: true
 
 # Permitted connections, in addition to those that every machine needs. meta/argument_specs.yml describes their fields.

@@ -5,7 +5,7 @@ argument_specs:
     options:
       firewall_enabled:
         type: bool
-        description: Whether to filter packets. false removes the rules.
+        description: Whether to filter packets. If false, the role removes the rules.
       firewall_rules:
         type: list
         elements: dict

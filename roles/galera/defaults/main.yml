@@ -18,7 +18,7 @@ galera_schemas: []
 galera_accounts: []
 # Name of the secret with the replication password of standby servers and of another site. Empty if there are none.
 galera_follower_secret: ''
-# Name of this site, if the database has two. A new server then starts read-only, until role sites makes it writable.
+# Name of this site, if the database has two. A new server then starts read-only, until the role `sites` makes it writable.
 galera_site: ''
 # Nodes that are permanently lost. Only `cluster recover --without` sets this, for one run.
 galera_lost: []

@@ -19,7 +19,7 @@
     healthy: "{{ __galera_healthy }} && {{ __galera_has_other_members }}"
     in_use: "{{ __galera_in_use }}"
 
-- name: Find out whether the node has been in its group
+- name: Check whether the node has ever joined its group
   ansible.builtin.stat:
     path: /var/lib/mysql/grastate.dat
     get_checksum: false

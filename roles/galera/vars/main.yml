@@ -10,7 +10,7 @@ __galera_check_config: sh -c 'mariadbd --defaults-file="$0" --user=mysql --help 
 __galera_pending_file: /var/lib/cluster/mariadb-settings
 __galera_state_program: /usr/local/lib/cluster/galera-look
 
-# What role sites leaves behind if a database no longer has two sites.
+# Files of the role `sites`. They are removed when a database no longer has two sites.
 __galera_files_of_sites:
   - {path: /etc/mysql/mariadb.conf.d/93-site.cnf, state: absent}
   - {path: /run/cluster-sites/permit, state: absent}
@@ -26,8 +26,8 @@ __galera_healthy: >-
 __galera_has_other_members: >-
   mariadb --no-defaults --skip-ssl -BNe "SHOW STATUS LIKE 'wsrep_cluster_size'" | grep -qvw 1
 
-# Succeeds if clients use the node. Also prints how heavily: 2 if the node commits writes of clients within one second, otherwise
-# 1.
+# Succeeds if clients use the node. Prints 2 if the node commits a client's write during a one-second sample,
+# and 1 otherwise.
 __galera_in_use: >-
   mariadb --no-defaults --skip-ssl -BNe "
   SELECT COUNT(*) FROM information_schema.processlist WHERE user IN

@@ -37,7 +37,7 @@ argument_specs:
             type: list
             elements: str
             required: true
-            description: Common names of the certificates with which the share can be accessed.
+            description: Common names of the client certificates that are allowed to access the share.
       glusterfs_certificate:
         type: path
         description: Directory with the node's certificate and key, cert.pem and key.pem. The path must be the same on all nodes.

@@ -2,7 +2,7 @@
 - name: Prepare the directories for copies
   ansible.builtin.command:
     cmd: "{{ __glusterfs_run }} prepare"
-  changed_when: false # the next task reports a new share, which covers its new directories
+  changed_when: false # only a new share needs new directories, and the next task reports that change
 
 - name: Create and change the shares
   ansible.builtin.command:

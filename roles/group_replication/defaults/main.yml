@@ -26,5 +26,5 @@ group_replication_my_cnf: ''
 group_replication_time_zone: ''
 # Percentage of the node's memory for the InnoDB buffer pool. Containers get 128 MB, because they cannot see their memory limit.
 group_replication_memory_percent: 40
-# Name of this site, if the database has two. Only role sites then makes the primary writable.
+# Name of this site, if the database has two. If set, only the role `sites` makes the primary writable.
 group_replication_site: ''

@@ -28,7 +28,7 @@ argument_specs:
         description: Addresses of all members of the group.
       group_replication_site:
         type: str
-        description: Name of this site, if the database has two. Only role sites then makes the primary writable.
+        description: Name of this site, if the database has two. If set, only the role `sites` makes the primary writable.
       group_replication_server_id:
         type: int
         description: Server ID, unique in the group.

@@ -14,7 +14,7 @@ __group_replication_authorities: /run/mysqld/authorities.pem
 __group_replication_write_authorities: >-
   cat {{ group_replication_authority }} {{ group_replication_certificate }}/cert.pem >{{ __group_replication_authorities }}
 __group_replication_join_program: /usr/local/lib/cluster/group-member
-__group_replication_old_join_program: /usr/local/lib/cluster/group-join # a file of earlier versions, which the role removes
+__group_replication_old_join_program: /usr/local/lib/cluster/group-join # from earlier versions; the role removes it
 __group_replication_join_service: cluster-group-join
 __group_replication_join_unit: "/etc/systemd/system/{{ __group_replication_join_service }}.service"
 

@@ -11,7 +11,7 @@ haproxy_stats:
   port: 8404
   allow: [127.0.0.0/8]
 
-# Serves metrics over TLS to monitoring nodes, given as {address, port, certificate, authority}. Empty turns that off.
+# TLS listener that serves metrics to monitoring nodes, as {address, port, certificate, authority}. Empty for none.
 haproxy_metrics: {}
 
 # Maximum number of concurrent connections. Each needs two open files, which the node must allow.

@@ -116,7 +116,7 @@ argument_specs:
             description: Protocol of the servers, if it is not HTTP/1.1.
           tls:
             type: dict
-            description: TLS to the servers. Without it, connections to them do not use TLS.
+            description: TLS settings for connections to the servers. If omitted, these connections do not use TLS.
             options:
               name:
                 type: str
@@ -187,7 +187,7 @@ argument_specs:
           retries:
             type: int
             required: true
-            description: How often a failed connection or a failed safe request (GET, HEAD, OPTIONS) is retried.
+            description: How many times a failed connection or a failed safe request (GET, HEAD, OPTIONS) is retried.
           retry_timeouts:
             type: bool
             description: Whether a safe request is also sent again after timeout_server_ms. The default is true.
@@ -201,7 +201,7 @@ argument_specs:
             description: Milliseconds that a server may take to begin its response.
           timeout_stream_ms:
             type: int
-            description: Milliseconds for which WebSockets, event streams, gRPC calls and TCP connections may be silent.
+            description: Idle timeout in milliseconds for WebSockets, event streams, gRPC calls and TCP connections.
           send_proxy:
             type: str
             choices: [v1, v2]
@@ -261,7 +261,7 @@ argument_specs:
             description: Networks that can read the statistics. All clients can read /healthz.
       haproxy_metrics:
         type: dict
-        description: Serves metrics over TLS to monitoring nodes. If this is empty, there is no such listener.
+        description: Listener that serves metrics over TLS to monitoring nodes. Empty for none.
         options:
           address:
             type: str

@@ -19,7 +19,7 @@ __haproxy_pages: /etc/haproxy/pages
 # Passwords of health checks. They are not in haproxy.cfg, because `cluster plan` shows changes of that file.
 __haproxy_password_file: /etc/haproxy/passwords
 
-# CA certificates for the verification of servers with TLS.
+# CA certificates for verifying backend servers that use TLS.
 __haproxy_authorities: /etc/haproxy/authorities
 __haproxy_system_authorities: /etc/ssl/certs/ca-certificates.crt
 

@@ -4,7 +4,7 @@ hardening_banner: |-
   This is a private system with restricted access: only authorized use is allowed.
   What is done here is logged and monitored.
 
-# The administrator's account, which Ansible uses as well. Other accounts cannot read its home.
+# The administrator's account. Ansible also logs in with it. Other accounts cannot read its home directory.
 hardening_admin_user: admin
 
 # Time window for security updates.
@@ -18,7 +18,7 @@ hardening_updates:
   reboot: false
 
 # Kernel settings; * stands for all network interfaces. Files in /etc/sysctl.d with a later name override them, for example the
-# file with the topology's system.sysctl. A setting that a node cannot change is written to its file as a comment.
+# file with the topology's system.sysctl. A setting that a node cannot change is written only as a comment.
 hardening_sysctl:
   # Ignore redirects and source routes, which could lead packets to an attacker.
   net.ipv4.conf.*.accept_redirects: 0
@@ -32,7 +32,7 @@ hardening_sysctl:
   # Accept a packet only on the interface that leads to its sender (strict mode). If several interfaces have addresses, replies
   # may use another interface, so the role sets the loose mode (2) instead.
   net.ipv4.conf.*.rp_filter: 1
-  # Log packets from impossible addresses. The kernel limits their number.
+  # Log packets from impossible addresses. The kernel rate-limits these messages.
   net.ipv4.conf.*.log_martians: 1
   # Use SYN cookies against floods of half-open connections. Ignore resets for connections in TIME-WAIT (RFC 1337).
   net.ipv4.tcp_syncookies: 1
@@ -46,7 +46,7 @@ hardening_sysctl:
   # A process can trace only its children, and unprivileged accounts cannot use perf.
   kernel.yama.ptrace_scope: 1
   kernel.perf_event_paranoid: 3
-  # Disable interfaces that many exploits of recent years used, and that no service of the cluster needs.
+  # Disable kernel features that many recent exploits used and that no service of the cluster needs.
   kernel.unprivileged_bpf_disabled: 1
   net.core.bpf_jit_harden: 2
   vm.unprivileged_userfaultfd: 0
@@ -63,7 +63,7 @@ hardening_sysctl:
   fs.protected_hardlinks: 1
   fs.protected_regular: 2
 
-# Kernel modules that cannot be loaded, not even by a new device or a new socket.
+# Kernel modules to block. Not even a new device or a new socket can load them.
 hardening_modules:
   # Protocols that no service of the cluster uses. Any account could exploit vulnerabilities in them.
   - dccp
@@ -78,14 +78,14 @@ hardening_modules:
   - appletalk
   - x25
   - n_hdlc
-  # File systems of removable media, whose untrusted content the kernel would parse.
+  # File systems for removable media. Their drivers would parse untrusted content in the kernel.
   - cramfs
   - freevxfs
   - hfs
   - hfsplus
   - jffs2
   - udf
-  # Drivers for devices with which someone at the machine could copy data or read memory.
+  # Device drivers that would let someone with physical access copy data or read memory.
   - usb-storage
   - uas
   - firewire-core

@@ -8,7 +8,7 @@ argument_specs:
         description: Text shown before a login.
       hardening_admin_user:
         type: str
-        description: Administrator's account, which Ansible uses as well.
+        description: Administrator's account. Ansible also logs in with it.
       hardening_updates:
         type: dict
         description: Time window in which this node installs security updates.
@@ -35,7 +35,7 @@ argument_specs:
       hardening_modules:
         type: list
         elements: str
-        description: Kernel modules that cannot be loaded.
+        description: Kernel modules to block from loading.
       hardening_idle_seconds:
         type: int
         description: Seconds after which an idle shell ends, 0 for never.

@@ -2,7 +2,7 @@
 # passwdqc rejects weak passwords, in case accounts get passwords.
 __hardening_packages: [libpam-passwdqc, unattended-upgrades]
 
-# Loads Debian's AppArmor profiles. Installed only if the kernel has AppArmor.
+# This package loads Debian's AppArmor profiles. It is installed only if the kernel has AppArmor.
 __hardening_apparmor_packages: [apparmor]
 
 __hardening_sysctl_file: /etc/sysctl.d/80-cluster-hardening.conf

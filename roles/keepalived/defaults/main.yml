@@ -6,7 +6,7 @@ keepalived_interface: ''
 # VRRP instances, one for each virtual IP. meta/argument_specs.yml describes their fields.
 keepalived_instances: []
 
-# Milliseconds between advertisements. A failed node is detected after 3 to 4 of them.
+# Milliseconds between advertisements. A failed node is detected after 3 to 4 intervals.
 keepalived_advert_ms: 100
 
 # Whether the node with the highest priority takes its address back when it is available again.
@@ -22,13 +22,14 @@ keepalived_unicast: true
 # notify script: the word INSTANCE, the instance's name, the new state, and the priority.
 keepalived_notify: ''
 
-# Unit that must run on a node that holds an address, and URL that returns a 2xx status while it works. Empty for no check.
+# Unit that must run on a node that holds an address. Empty for no check.
 keepalived_service: ''
+# URL that returns a 2xx status while the service works. Empty for no check.
 keepalived_check_url: ''
 
-# URL that returns status 503 while the service works but has no healthy backend server, and that URL on each other node. Empty
-# for no check.
+# URL that returns status 503 while the service works but has no healthy backend server. Empty for no check.
 keepalived_servers_url: ''
+# The corresponding URLs of the other nodes.
 keepalived_servers_peers: []
 
 # Seconds after which a node without a healthy backend server gives its addresses to a node that has one. This must be long enough

@@ -1,7 +1,7 @@
 ---
 argument_specs:
   main:
-    short_description: Assign virtual IPs to nodes with a healthy service, with VRRP
+    short_description: Use VRRP to assign virtual IPs to nodes whose service is healthy
     options:
       keepalived_address:
         type: str
@@ -38,7 +38,7 @@ argument_specs:
           ahead:
             type: list
             elements: str
-            description: Inventory names of the nodes with a higher priority. Open requests finish before they get the address.
+            description: Inventory names of the nodes with a higher priority. Open requests finish before the address moves there.
           address:
             type: str
             description: This node's address for the instance, if it is not keepalived_address.

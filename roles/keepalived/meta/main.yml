@@ -1,7 +1,7 @@
 ---
 galaxy_info:
   author: the cluster maintainers
-  description: Assigns virtual IPs to nodes with a healthy service, with VRRP
+  description: Uses VRRP to assign virtual IPs to nodes whose service is healthy
   license: Apache-2.0
   min_ansible_version: '2.19'
   platforms:

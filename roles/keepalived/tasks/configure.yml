@@ -1,5 +1,5 @@
 ---
-- name: Check that interfaces of this node have the addresses
+- name: Check that each configured node address is on an interface of this node
   ansible.builtin.assert:
     that: __keepalived_missing_addresses | length == 0
     fail_msg: >-

@@ -1,10 +1,10 @@
 ---
-# Without preemption, the restart below would move the addresses, so they move before it.
+# Without preemption, the restart below would move the addresses abruptly, so hand them over first.
 - name: Prepare to hand over addresses
   ansible.builtin.command:
     argv: "{{ [__keepalived_library ~ '/hand-over', 'keep' if keepalived_preempt else 'move'] + __keepalived_leaving }}"
   register: __keepalived_held
-  changed_when: false # it leaves nothing behind
+  changed_when: false # the script makes no lasting change
   when: __keepalived_leaving | length > 0
 
 - name: Run keepalived with this configuration
@@ -13,13 +13,13 @@
     config: "{{ ['/etc/keepalived/keepalived.conf', __keepalived_drop_in] + __keepalived_service_drop_ins }}"
     restart_config: "{{ __keepalived_restart_config }}"
     restart_existing: false
-    start_last: true # a new node would claim the virtual IPs while their holder does not know it yet
+    start_last: true # otherwise a new node would claim the virtual IPs before their holder has it as a peer
     check: "{{ __keepalived_check }}"
     healthy: "{{ __keepalived_healthy }}"
     helpers: ["{{ __keepalived_library }}"]
     in_use: "{{ __keepalived_in_use }}"
 
-- name: Hand over addresses when their open requests are answered
+- name: Let open requests finish, then hand over the addresses
   ansible.builtin.command:
     argv: "{{ [__keepalived_library ~ '/hand-over', 'move'] + __keepalived_leaving }}"
   changed_when: false # the reload that causes the move is the change

@@ -31,7 +31,7 @@ __keepalived_restart_config: >-
 __keepalived_service_drop_ins: >-
   {{ ['/etc/systemd/system/' ~ keepalived_service ~ '.service.d/60-keepalived.conf'] if keepalived_service else [] }}
 
-# check-config also writes the track file, so that keepalived can start to use it after a reload.
+# check-config also writes the track file, so that the file exists when keepalived reloads.
 __keepalived_check: "{{ __keepalived_library }}/check-config /etc/keepalived/keepalived.conf"
 
 # Succeeds if every instance is in state MASTER or BACKUP.
@@ -57,8 +57,8 @@ __keepalived_helper_files: >-
   {%- endfor -%}
   {{ files }}
 
-# The instances whose address this node gives to another one if it holds it. With an interval of more than a second, new
-# connections would have to wait too long.
+# The instances whose address this node must hand over, if it is the current holder. The list is empty if the advertisement
+# interval exceeds 1 s, because new connections would have to wait too long.
 __keepalived_leaving: >-
   {%- set names = [] -%}
   {%- for instance in keepalived_instances if keepalived_advert_ms <= 1000 -%}
@@ -69,7 +69,8 @@ __keepalived_leaving: >-
   {%-   endif -%}
   {%- endfor -%}
   {{ names }}
-# Whether the holder moves an address with the state FAULT. A lower priority takes 3 to 4 intervals, and needs preemption.
+# Whether the holder gives up an address by entering the state FAULT. The alternative, lowering its priority, takes 3 to 4
+# intervals and needs preemption.
 __keepalived_resigns: "{{ not keepalived_preempt or keepalived_advert_ms > 200 }}"
 
 # Succeeds if the node holds a virtual IP.

@@ -1,9 +1,9 @@
 ---
 # Nodes that receive logs, for example [{name: mon1, address: 10.0.0.31}]. Each receives all logs.
 logs_receivers: []
-# Log files of services on this node that do not log to the journal, for example [{service: nginx, path: /var/log/nginx/*.log}].
+# Log files of local services that do not log to the journal, for example [{service: nginx, path: /var/log/nginx/*.log}].
 logs_files: []
-# Maximum size of the queue on this node's disk for each receiver that is unreachable.
+# Maximum size of each disk queue. This node has one for each receiver, and it grows while the receiver is unreachable.
 logs_queue_size: 1g
 # Whether this node receives logs, the address on which it listens, and the nodes that send logs to it, for example [{name: web1,
 # address: 10.0.0.21}].

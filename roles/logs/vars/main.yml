@@ -10,7 +10,7 @@ __logs_receiver: cluster-log-receiver
 __logs_receiver_config: /etc/cluster/logs/receiver.conf
 __logs_receiver_unit: /etc/systemd/system/cluster-log-receiver.service
 __logs_receiver_program: /usr/local/lib/cluster/logs-receiver
-__logs_old_receiver_program: /usr/local/lib/cluster/log-receiver # a file of earlier versions, which the role removes
+__logs_old_receiver_program: /usr/local/lib/cluster/log-receiver # from earlier versions; the role removes it
 __logs_reader_program: /usr/local/lib/cluster/logs
 __logs_logrotate_file: /etc/logrotate.d/cluster-logs
 
@@ -29,8 +29,8 @@ __logs_security_folder: /var/log/cluster/security
 __logs_security_files:
   - {service: auditd, path: /var/log/audit/audit.log}
   - {service: dpkg, path: /var/log/dpkg.log}
-# Checks a configuration. rsyslogd requires that the directories in it exist, so those that systemd creates only for the running
-# unit are replaced with existing ones.
+# Checks a configuration. rsyslogd requires that all directories in it exist, but systemd creates some only when the unit
+# starts. So the check substitutes directories that always exist.
 __logs_check: >-
   sh -ec 'sed "s#/run/cluster-log-[a-z]*/#{{ logs_certificate }}/#; s#/var/lib/cluster-log-[a-z]*#/var/spool/rsyslog#"
   "$0" | rsyslogd -N1 -f /dev/stdin'

@@ -3,7 +3,7 @@
   cluster.core.service_config:
     service: memcached
     config: "{{ [__memcached_settings] + ([] if memcached_accounts else __memcached_certificates) }}"
-    # With accounts, a running server cannot load a certificate.
+    # If there are accounts (SASL), a running server cannot reload its certificate, so a renewal needs a restart.
     restart_config: "{{ [__memcached_drop_in] + (__memcached_certificates if memcached_accounts else []) }}"
     helpers: ["{{ __memcached_restart }}"]
     healthy: "{{ __memcached_run }} check"

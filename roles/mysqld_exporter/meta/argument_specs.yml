@@ -17,7 +17,7 @@ argument_specs:
         description: CA certificate that clients' certificates are checked against.
       mysqld_exporter_account:
         type: str
-        description: Name of both the system account and the database account with which the exporter connects to the server's socket.
+        description: Name of both the system account and the database account that the exporter uses.
       mysqld_exporter_replicates:
         type: bool
         description: Whether to collect MariaDB's replication status.

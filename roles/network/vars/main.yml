@@ -1,5 +1,5 @@
 ---
-# The interfaces with the keys that the module needs.
+# The interfaces, reduced to the fields that cluster.core.network needs.
 __network_interfaces: >-
   {%- set rows = [] -%}
   {%- for row in network_interfaces -%}

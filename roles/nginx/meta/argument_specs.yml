@@ -119,7 +119,7 @@ argument_specs:
             description: Protocol of the servers, if it is not HTTP/1.1.
           tls:
             type: dict
-            description: TLS to the servers. Without it, connections to them do not use TLS.
+            description: TLS settings for connections to the servers. If omitted, these connections do not use TLS.
             options:
               name:
                 type: str
@@ -185,7 +185,7 @@ argument_specs:
           retries:
             type: int
             required: true
-            description: How often a failed connection or a failed safe request (GET, HEAD, OPTIONS) is retried.
+            description: How many times a failed connection or a failed safe request (GET, HEAD, OPTIONS) is retried.
           retry_timeouts:
             type: bool
             description: Whether a safe request is also sent again after timeout_server_ms. The default is true.
@@ -199,7 +199,7 @@ argument_specs:
             description: Milliseconds that a server may take to begin its response.
           timeout_stream_ms:
             type: int
-            description: Milliseconds for which WebSockets, event streams, gRPC calls and TCP connections may be silent.
+            description: Idle timeout in milliseconds for WebSockets, event streams, gRPC calls and TCP connections.
           send_proxy:
             type: str
             choices: [v1]

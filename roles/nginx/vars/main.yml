@@ -23,7 +23,7 @@ __nginx_check: "bash -c {{ lookup('cluster.core.template', 'check.sh.j2') | quot
 # Pages for clients while no server of a backend is up.
 __nginx_pages: /etc/nginx/pages
 
-# CA certificates for the verification of servers with TLS.
+# CA certificates for verifying backend servers that use TLS.
 __nginx_authorities: /etc/nginx/authorities
 __nginx_system_authorities: /etc/ssl/certs/ca-certificates.crt
 
@@ -51,8 +51,8 @@ __nginx_healthy: >-
 # Succeeds if the node holds a virtual IP.
 __nginx_in_use: grep -qsx MASTER /run/keepalived-states/*
 
-# Passwords for the statistics. During a rotation, there are two. They are sorted by age, so that the files do not change when the
-# newer password becomes the current one.
+# Passwords for the statistics. During a rotation, there are two. They are sorted by age, so that the password files do not
+# change when the newer password becomes the current one.
 __nginx_status_passwords: >-
   {{ lookup('cluster.core.secret', 'stats_password', valid=true, numbered=true)
      | sort(attribute='number') | map(attribute='value') | list }}

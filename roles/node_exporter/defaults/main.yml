@@ -14,7 +14,7 @@ node_exporter_clock: false
 node_exporter_certificates: ''
 # Names of the certificates to report. If the list is empty, all certificates in the directory are reported.
 node_exporter_certificate_names: []
-# Virtual IPs for which the node reports whether it holds them.
+# Virtual IPs to watch. The node reports whether it holds each one.
 node_exporter_virtual_ips: []
 # Backend servers to check, because nginx has no health checks of its own. meta/argument_specs.yml describes the fields.
 node_exporter_backends: []
@@ -22,7 +22,7 @@ node_exporter_backends: []
 node_exporter_one_at_a_time: []
 # Databases whose health check (role doorbell) is queried: {name, address, port}.
 node_exporter_databases: []
-# File with the last runs of `cluster`, which control machines write; empty for none.
+# File in which control machines record the last runs of `cluster`; empty for none.
 node_exporter_runs: ''
 # Files with metrics of other programs on the node.
 node_exporter_textfiles: []

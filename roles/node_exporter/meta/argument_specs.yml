@@ -44,7 +44,7 @@ argument_specs:
       node_exporter_virtual_ips:
         type: list
         elements: str
-        description: Virtual IPs for which the node reports whether it holds them.
+        description: Virtual IPs to watch. The node reports whether it holds each one.
       node_exporter_backends:
         type: list
         elements: dict
@@ -115,7 +115,7 @@ argument_specs:
             description: Port of the database's health check.
       node_exporter_runs:
         type: str
-        description: File with the last runs of `cluster`, which control machines write. Empty for none.
+        description: File in which control machines record the last runs of `cluster`. Empty for none.
       node_exporter_textfiles:
         type: list
         elements: path

@@ -6,7 +6,7 @@ __node_exporter_web: /etc/prometheus/node-exporter-web.yml
 __node_exporter_sandbox: /etc/systemd/system/prometheus-node-exporter.service.d/40-sandbox.conf
 __node_exporter_metrics_folder: /var/lib/prometheus/node-exporter
 __node_exporter_program: /usr/local/lib/cluster/metrics
-__node_exporter_old_program: /usr/local/lib/cluster/metrics.py # a file of earlier versions, which the role removes
+__node_exporter_old_program: /usr/local/lib/cluster/metrics.py # from earlier versions; the role removes it
 __node_exporter_program_unit: /etc/systemd/system/cluster-metrics.service
 __node_exporter_settings: /etc/cluster/metrics.json
 __node_exporter_digests: /var/lib/cluster/files.json # digests of all files that cluster.core.managed_files has written

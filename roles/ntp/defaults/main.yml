@@ -3,7 +3,7 @@
 ntp_role: client
 # Only for a server: the address from which it replies, even if the node also has virtual IPs. Empty for any address.
 ntp_address: ""
-# A client lists the cluster's servers in ntp_servers. A server lists the other servers in ntp_peers. An example of both is
+# A client lists the cluster's servers in ntp_servers. A server lists the other servers in ntp_peers. Both have the form
 # [{name: t1, address: 10.0.0.11}].
 ntp_servers: []
 ntp_peers: []

@@ -17,5 +17,5 @@ prometheus_alertmanagers: []
 # Groups of rules in Prometheus's format. In annotations, <label> stands for a label, <value> for the value, and
 # <duration> for a value in seconds that is shown as a duration.
 prometheus_groups: []
-# A status page as a console template, with actions in [[ ... ]]. Empty for none.
+# A status page as a console template, with [[ ... ]] as template delimiters. Empty for none.
 prometheus_page: ''

@@ -70,4 +70,4 @@ argument_specs:
         description: Groups of rules in Prometheus's format.
       prometheus_page:
         type: str
-        description: A status page as a console template, with actions in [[ ... ]]. Empty for none.
+        description: A status page as a console template, with [[ ... ]] as template delimiters. Empty for none.

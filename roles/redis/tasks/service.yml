@@ -29,7 +29,7 @@
     timeout: 60 # Sentinels find each other within seconds
   when: __redis_votes
 
-- name: Keep the writes at one site
+- name: Run the guard that allows writes at only one site
   cluster.core.service_config:
     service: "{{ __redis_site_guard }}"
     restart_config:

@@ -24,7 +24,7 @@ __redis_sentinel_port: 26379
 __redis_down_after_ms: 3000
 # If the Sentinels do not agree on a leader, they try again after twice this time.
 __redis_failover_timeout_ms: 5000
-# A primary that has lost its replicas refuses writes after this time. It must not exceed __redis_down_after_ms.
+# A primary that has lost its replicas refuses writes after this time. The time must not exceed __redis_down_after_ms.
 __redis_max_lag_seconds: 3
 
 # Size of the replication backlog: a tenth of the memory limit, but at least 64 MiB.

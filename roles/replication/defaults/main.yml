@@ -9,7 +9,7 @@ replication_port: 3306
 # Names of the nodes with data, in the same order on every node, and their addresses by name.
 replication_nodes: ["{{ inventory_hostname }}"]
 replication_addresses: "{{ {inventory_hostname: replication_address} }}"
-# Addresses of standbys and of the other site, which replicate the database but acknowledge no writes.
+# Addresses of standbys and of the other site's nodes. They replicate the database but acknowledge no writes.
 replication_followers: []
 replication_server_id: 1
 # MariaDB's GTID domain.
@@ -33,5 +33,5 @@ replication_my_cnf: ''
 replication_time_zone: ''
 # Percentage of the node's memory for the InnoDB buffer pool. Containers get 128 MB, because they cannot see their memory limit.
 replication_memory_percent: 40
-# Name of this site, if the database has two. Only role sites then makes the primary writable.
+# Name of this site, if the database has two. If set, only the role `sites` makes the primary writable.
 replication_site: ''

@@ -29,10 +29,12 @@ argument_specs:
       replication_followers:
         type: list
         elements: str
-        description: Addresses of standbys and of the other site, which replicate the database but acknowledge no writes.
+        description: >-
+          Addresses of standbys and of the other site's nodes. They replicate the database but acknowledge no writes.
       replication_site:
         type: str
-        description: Name of this site, if the database has two. Only role sites then makes the primary writable.
+        description: >-
+          Name of this site, if the database has two. If set, only the role `sites` makes the primary writable.
       replication_server_id:
         type: int
         description: Server ID, unique in the database.

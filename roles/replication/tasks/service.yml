@@ -7,7 +7,7 @@
   loop: "{{ __replication_engine.sockets }}"
   when: __replication_installed
 
-- name: Start the server, and replication
+- name: Start the server and begin replicating
   cluster.core.replication:
     name: "{{ replication_name }}"
     members: "{{ replication_nodes }}"

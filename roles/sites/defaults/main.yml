@@ -7,5 +7,5 @@ sites_source_port: 9201
 # Directory with the certificate and key that identify this node, and the CA certificate.
 sites_certificate: /etc/cluster/certificates/sites
 sites_authority: /etc/cluster/certificates/ca.pem
-# The databases in which this node holds data or is the witness. meta/argument_specs.yml describes their fields.
+# The databases for which this node is a data node or the witness. meta/argument_specs.yml describes their fields.
 sites_pairs: []

@@ -24,12 +24,12 @@ argument_specs:
       sites_pairs:
         type: list
         elements: dict
-        description: The databases in which this node holds data or is the witness.
+        description: The databases for which this node is a data node or the witness.
         options:
           name:
             type: str
             required: true
-            description: Name of the first site, which takes the writes at the beginning.
+            description: Name of the first site, which is the active site initially.
           second:
             type: str
             required: true
@@ -52,11 +52,13 @@ argument_specs:
           lease:
             type: int
             required: true
-            description: Seconds for which a site takes writes without contact to the others. 0 means without a limit.
+            description: >-
+              Seconds for which the active site keeps accepting writes after it loses contact with the others.
+              0 for no limit.
           max_lag:
             type: int
             required: true
-            description: Seconds that the site may be behind the active one while it serves reads.
+            description: Maximum replication lag, in seconds, at which the passive site still serves reads.
           domain:
             type: int
             required: true

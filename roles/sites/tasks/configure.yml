@@ -1,6 +1,7 @@
 ---
-# This is no StateDirectory of the unit, because `cluster down` deletes those, and it can have saved writes.
-- name: Create the directory for the record
+# This directory can contain writes that were saved from a former active site. It is not a StateDirectory=
+# of the unit, because `cluster down` deletes state directories.
+- name: Create the directory that records which site is active
   ansible.builtin.file:
     path: "{{ __sites_home }}"
     state: directory

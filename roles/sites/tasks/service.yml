@@ -7,9 +7,9 @@
     healthy: python3 -IB {{ __sites_program }} healthy
     timeout: 60
 
-# This comes last, because only the service makes a restarted server writable again. In the other modes, servers always
-# start read-only.
-- name: Let the server start read-only
+# This task comes last, because only cluster-sites makes a restarted server writable again. Only Galera needs it: in the
+# other modes, servers always start read-only.
+- name: Make the server start read-only
   cluster.core.managed_files:
     files:
       - path: /etc/mysql/mariadb.conf.d/93-site.cnf

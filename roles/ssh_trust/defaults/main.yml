@@ -1,5 +1,5 @@
 ---
-# Account for SSH between nodes without a password, with certificates that only this cluster signs.
+# Account for passwordless SSH between nodes. It logs in with certificates that only this cluster signs.
 ssh_trust_user: admin
 # Principal in these certificates.
 ssh_trust_principal: cluster-nodes
@@ -11,7 +11,7 @@ ssh_trust_destinations: []
 # Addresses from which this node's user certificate is valid. If the list is empty, it is valid from any address.
 ssh_trust_source_addresses: []
 ssh_trust_certificate_days: 365
-# Id of this node's user certificate, which the logs of other nodes show.
+# ID of this node's user certificate. The ID appears in the logs of other nodes.
 ssh_trust_key_id: "{{ ssh_trust_user }} of {{ inventory_hostname }}"
 # Addresses of all nodes. Logins from these addresses are checked for revoked certificates. If the list is empty, all logins are
 # checked.

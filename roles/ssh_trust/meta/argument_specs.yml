@@ -16,7 +16,7 @@ argument_specs:
       ssh_trust_host_patterns:
         type: list
         elements: str
-        description: Names and addresses (or patterns of them) of all nodes, whose host certificates this node trusts.
+        description: Names, addresses or patterns that match all nodes. This node trusts host certificates for these.
       ssh_trust_destinations:
         type: list
         elements: dict

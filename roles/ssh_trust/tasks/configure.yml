@@ -20,7 +20,7 @@
       - path: "{{ __ssh_trust_user_authority }}"
         content: >
           {{ query('cluster.core.ssh_authority', 'user') | join('\n') }}
-      # Written before the settings that refer to it, because sshd refuses all logins if this file is missing.
+      # sshd refuses all logins if this file is missing, so it is written before the settings that refer to it.
       - path: "{{ __ssh_trust_revoked_keys }}"
         content: "{{ lookup('cluster.core.ssh_revoked', *ssh_trust_revoked) }}"
         encoding: base64
