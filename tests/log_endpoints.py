@@ -1,10 +1,10 @@
-"""A strict test server with the log API of Elasticsearch or Loki, which Debian does not package.
+"""A strict test server that imitates the log API of Elasticsearch or Loki. Debian packages neither product.
 
 Usage: log_endpoints.py KIND ADDRESS PORT FOLDER AUTHORIZATION [CERTIFICATE KEY]
 
 - KIND is `elasticsearch` or `loki`.
 - FOLDER receives the accepted records in KIND.json, one per line, and duplicates in KIND.again.
-- AUTHORIZATION is a file with the required header. If the file is empty, all requests are accepted.
+- AUTHORIZATION is a file with the required header. If the file is empty, no authorization is required.
 
 See "Bulk API" (Elasticsearch), and "Loki HTTP API" and "Request validation and rate limits" (Loki).
 """

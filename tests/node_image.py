@@ -1,8 +1,7 @@
 """Install the packages of all roles in the node image, so that the labs of a test run do not install them again.
 
-The packages are those that the topologies of the molecule scenarios need. A package that its role does not declare
-is therefore missing in the image, too. The extended image takes the name of the standard node image, so that labs
-use it.
+The package list comes from the topologies of the molecule scenarios. So if a role does not declare a package, the
+image lacks it, too. The extended image takes the name of the standard node image, so that labs use it.
 
     python -m tests.node_image            build the extended image
     python -m tests.node_image restore    give the name back to the standard image
@@ -22,7 +21,7 @@ from cluster_cli.lab.workspace_lab import suite_of
 from cluster_cli.render.workspace import Workspace
 from tests.paths import ROOT
 
-USUAL = "-usual"  # suffix under which the standard image is kept meanwhile
+USUAL = "-usual"  # suffix of the standard image while the extended image has its name
 # Services are disabled until a role configures them. Each node copies the new directories of /var/lib at its first
 # boot, because overlayfs cannot rename directories of the image.
 INSTALL = r"""set -eu

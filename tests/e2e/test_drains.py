@@ -65,7 +65,7 @@ def ask(connection: http.client.HTTPConnection) -> tuple[int, str]:
 
 @dataclass
 class Persistent:
-    """A client that uses its connection until the server announces its end, and repeats no request."""
+    """A client that reuses its connection until the server says that it will close it. It retries no request."""
 
     connection: http.client.HTTPConnection = field(default_factory=lambda: http.client.HTTPConnection(ADDRESS, 80))
 
@@ -110,7 +110,7 @@ def test_no_request_fails_when_the_address_moves(pair: Stack) -> None:
         print(f"{moves} moves, {name} connections: {sum(load.good.values())} pages, {len(load.bad)} failed")
     print(f"load average {os.getloadavg()[1]:.0f}")
     assert not short.bad + slow.bad
-    if engine == "haproxy":  # nginx closes idle ones unannounced
+    if engine == "haproxy":  # nginx closes idle connections without notice
         assert not persistent.bad
     again = cluster("up", pair.folder, "--no-verify", "-o", "json")
     assert (again.code, again.json["changed"]) == (0, 0), again

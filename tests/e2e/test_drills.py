@@ -48,8 +48,8 @@ def test_each_drill_meets_the_objectives(shop: Stack, name: str) -> None:
 
 
 @pytest.mark.parametrize("target", ["edge/shop", "database/main"])
-def test_load(shop: Stack, target: str) -> None:
-    """Requests follow the weights, and hardly any fails while the load balancer changes."""
+def test_bench_follows_the_weights_and_hardly_any_request_fails(shop: Stack, target: str) -> None:
+    """Requests follow the weights, and hardly any fails during a reload or while a server is drained."""
     done = cluster("bench", target, "-C", shop.folder, "-o", "json")
     assert done.code == 0, done
     parts = {each["part"]: each for each in done.json["parts"]}
@@ -58,5 +58,5 @@ def test_load(shop: Stack, target: str) -> None:
     assert all(abs(each["percent"] - (each["by_weight"] or each["percent"])) < 2 for each in done.json["servers"])
 
 
-def test_clients_leave_no_rows_and_accounts(shop: Stack) -> None:
+def test_clients_leave_no_rows_or_accounts_behind(shop: Stack) -> None:
     assert shop.on("db1", ROWS) == ""

@@ -31,7 +31,8 @@ class Server:
         count: SQL that counts them.
         rows: The expected output of `count`.
         release: The Debian release for tests in which the server runs.
-        stopped: The release for tests in which it is stopped. It differs, so that the tests cover both releases.
+        stopped: The release for tests in which the server is stopped. For MariaDB it differs from `release`,
+            so that the tests cover both releases.
     """
 
     name: str
@@ -131,7 +132,7 @@ class Site:
 
 @pytest.fixture
 def site(tmp_path: Path, request: pytest.FixtureRequest) -> Iterator[Site]:
-    """Return new machines with a topology for the mode in the name of the test."""
+    """Return new machines with a topology for the test's `mode` parameter."""
     parameters = request.node.callspec.params
     mode = parameters["mode"]
     server, nodes = MODES[mode]
@@ -156,15 +157,15 @@ def refuse_two(site: Site, one: str, other: str) -> None:
 
 @pytest.mark.parametrize("mode", ["replication"])
 def test_two_machines_in_use_are_refused(site: Site, mode: str) -> None:
-    """The only test here that `make test` runs. The recovery after the refusal takes minutes."""
+    """`make test` runs only this test of the file. It omits the recovery, which takes minutes."""
     del mode
     refuse_two(site, "db2", "db1")
 
 
 @only_in_drills
 @pytest.mark.parametrize("mode", ["galera", "group_replication"])
-def test_a_database_begins_once_one_machine_has_data(site: Site, mode: str) -> None:
-    """`up` succeeds after the steps in its error message, and the other data is kept aside."""
+def test_a_database_is_created_once_only_one_machine_has_data(site: Site, mode: str) -> None:
+    """`up` succeeds after the steps in its error message, and the data that was moved aside is kept."""
     del mode
     refuse_two(site, "db2", "db3")
     site.run("db3", f"systemctl stop {site.server.name} && mv /var/lib/mysql /var/lib/mysql.old")
@@ -176,7 +177,7 @@ def test_a_database_begins_once_one_machine_has_data(site: Site, mode: str) -> N
 @only_in_drills
 @pytest.mark.parametrize("running", [True, False], ids=["running", "stopped"])
 @pytest.mark.parametrize(("mode", "node"), [(mode, node) for mode, (_, nodes) in MODES.items() for node in nodes])
-def test_a_database_begins_from_the_machine_in_use(site: Site, mode: str, node: str, running: bool) -> None:  # noqa: FBT001
+def test_existing_rows_reach_every_node(site: Site, mode: str, node: str, running: bool) -> None:  # noqa: FBT001
     """Whichever node has the rows, all nodes have them after the first `up`, as `plan` announced."""
     del mode
     site.use({node: "shop"}, running=running)
@@ -211,7 +212,7 @@ def test_a_server_in_use_is_not_stopped_for_another_role(site: Site, mode: str) 
 @only_in_drills
 @pytest.mark.parametrize("mode", ["replication"])
 def test_a_small_disk_is_refused_before_a_change(site: Site, mode: str) -> None:
-    """The error names the missing space. `up` succeeds once the disk has it, also with a mount point."""
+    """The error names the missing space. `up` succeeds after the disk has grown, even on a mount point."""
     del mode
     site.use({"db2": "shop"})
     site.run("db1", "mkdir -p /var/lib/mysql && mount -t tmpfs -o size=200M tmpfs /var/lib/mysql")

@@ -96,7 +96,7 @@ def test_services_in_use_need_consent_and_are_restored(used: Machines, tmp_path:
 
 
 def listed(line: str, output: str) -> bool:
-    """Return whether the output of `down` names a changed account, or a changed file or one of its directories."""
+    """Return whether the output of `down` names the account or file in `line`, or a parent of the file."""
     kind, _, name = line[2:].partition(":")[0].partition(" ")
     if kind in ("account", "group"):
         return name in output

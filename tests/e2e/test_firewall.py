@@ -48,7 +48,7 @@ def table(lab: Stack, node: str) -> str:
 
 
 def holders(lab: Stack) -> list[str]:
-    """Return the nodes that hold the virtual IP, without SSH or the firewall."""
+    """Return the nodes that hold the virtual IP. The query bypasses SSH and the firewall."""
     return [node for node in ("lb1", "lb2") if f"{VIP}/" in lab.on(node, "ip -4 -o address show")]
 
 
@@ -98,7 +98,7 @@ def test_dropped_packets_are_counted(lab: Stack) -> None:
 
 
 def test_ssh_from_one_source_has_a_limit(lab: Stack) -> None:
-    """The sixtieth connection within a second is delayed. Other clients are not, and the limit ends."""
+    """A client that opens 70 connections in quick succession is throttled. Other clients can still connect."""
     knock = "import socket\nfor _ in range(70): socket.create_connection(('10.89.65.13', 22), 0.2).close()"
     assert lab.lab.exec("lb2", ["python3", "-c", knock]).returncode != 0
     assert "packets 0 " not in lab.on("web1", "nft list counter inet cluster too_often")
@@ -172,7 +172,7 @@ def test_the_firewall_starts_before_the_network(lab: Stack) -> None:
 
 
 def test_the_firewall_and_other_tables_do_not_disturb_each_other(lab: Stack) -> None:
-    """Debian's nftables unit removes all rules, and the cluster's rules return afterwards."""
+    """After Debian's nftables unit has flushed all rules, the cluster's rules are loaded again."""
     was = table(lab, "web1")
     chain = "chain in { type filter hook input priority 10; tcp dport 4444 drop; }"
     text = f"flush ruleset\\ntable inet own {{\\n{chain}\\n}}\\n"
@@ -204,7 +204,7 @@ SHUT = HEAD + (
 
 @pytest.fixture
 def shutting_out(lab: Stack, tmp_path: Path) -> list[str]:
-    """Return the command of plain Ansible with rules that block SSH, although their description allows it."""
+    """Return an ansible-playbook command that loads rules that block SSH but are declared to allow it."""
     claim = {"name": "ssh", "who": "SSH", "protocol": "tcp", "port": 22, "addresses": [], "limited": False}
     args = {"content": SHUT, "rollback": ROLLBACK, "rules": [{**claim, "sources": ["0.0.0.0/0"]}]}
     tasks = [{"cluster.core.firewall": args}]
@@ -219,7 +219,7 @@ def shutting_out(lab: Stack, tmp_path: Path) -> list[str]:
 
 
 def ansible(words: list[str]) -> "subprocess.Popen[str]":
-    """Start ansible-playbook as from a checkout."""
+    """Start ansible-playbook in the checkout."""
     return subprocess.Popen(
         words,
         stdout=subprocess.PIPE,
@@ -244,7 +244,7 @@ def test_rules_that_block_ssh_are_rolled_back(lab: Stack, shutting_out: list[str
 
 
 @only_in_drills
-def test_a_killed_control_machine_leaves_the_old_rules(lab: Stack, shutting_out: list[str]) -> None:
+def test_the_old_rules_return_if_the_control_machine_is_killed(lab: Stack, shutting_out: list[str]) -> None:
     was = table(lab, "lb1")
     running = ansible([*shutting_out, "--limit", "lb1"])
     wait_for("the new rules", lambda: table(lab, "lb1") != was, 60, every=0.02)
@@ -258,14 +258,14 @@ def test_a_killed_control_machine_leaves_the_old_rules(lab: Stack, shutting_out:
 
 @only_in_drills
 def test_up_continues_after_an_unconfirmed_run(lab: Stack) -> None:
-    """A timer is pending, and other rules are active. The next run continues, and the timer has no effect.
+    """A killed run has left its rules and its rollback timer. The next run succeeds, and no rollback happens.
 
-    The timer would end long after the next run has changed the firewall.
+    The timer is set to fire long after the next run has changed the firewall.
     """
     good = table(lab, "web1")
     folder = "/run/cluster/firewall"
     lab.on("web1", "nft insert rule inet cluster input tcp dport 4444 accept")
-    converged(lab)  # this leaves the timer on the node, as a killed run does
+    converged(lab)  # this leaves the rollback script on the node, as a killed run does
     lab.on(
         "web1",
         f"{{ echo '{HEAD}'; {SHOW}; }} > {folder}/before.nft; echo -n abandoned > {folder}/armed; "
@@ -280,7 +280,7 @@ def test_up_continues_after_an_unconfirmed_run(lab: Stack) -> None:
 
 
 def test_an_excluded_control_machine_is_refused_before_a_change(lab: Stack, tmp_path: Path) -> None:
-    """The topology describes existing machines and operators with other addresses."""
+    """The topology treats the lab's nodes as existing machines. `operators` excludes the control machine."""
     key = lab.workspace.paths.operator_key
     nodes = "".join(f"  {name}: {{address: {address}}}\n" for name, address in ADDRESSES.items())
     (tmp_path / "topology.yml").write_text(

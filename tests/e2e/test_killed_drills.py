@@ -15,7 +15,7 @@ pytestmark = only_in_drills
 
 KILLS = 20
 # The latest moment of a kill, in seconds after the start of a drill or after it has announced its fault. On a busy
-# machine, moments that count only from the start would rarely fall into the fault.
+# machine, a kill that is timed from the start would rarely happen during the fault.
 LATEST = {"start": 4, "fault": 19}
 TOPOLOGY = """
 name: e2e-killed

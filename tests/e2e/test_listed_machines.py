@@ -1,6 +1,6 @@
 """Machines from an inventory script and a Terraform state become a cluster, which another control machine manages.
 
-The tests depend on each other, and run in their order.
+The tests depend on each other, and must run in the order of this file.
 """
 
 import json

@@ -14,7 +14,7 @@ from .support.data_tier import DRILL, only_in_drills
 AWAY = 60 if DRILL else 20  # seconds for which a receiver is stopped
 LINES_PER_SECOND = 200
 ARRIVE = 90  # time limit in seconds for all lines to arrive
-# Logs numbered lines. Arguments: MARK COUNT RATE. It runs as a unit, so that the lines have the name of a service.
+# Logs numbered lines. Arguments: MARK COUNT RATE. It runs as a unit, so that the lines carry a service name.
 # The lines have different lengths, so that a partly overwritten line is visible.
 STREAM = """
 import sys, time
@@ -106,8 +106,8 @@ done"""
     ],
     ids=["sender", "receiver"],
 )
-def test_many_kills(lab: Stack, node: str, kill: str, a_kill: int) -> None:
-    """Kills a sender or receiver repeatedly. At most the lines in transit may be lost."""
+def test_repeated_kills_lose_at_most_the_lines_in_transit(lab: Stack, node: str, kill: str, a_kill: int) -> None:
+    """A sender or a receiver is killed repeatedly. `a_kill` is the number of lines that each kill may lose."""
     mark, many = f"mark{time.time_ns()}", LINES_PER_SECOND * 3 * KILLS
     stream(lab, mark, many)
     lab.on(node, f"bash -c '{KILLED.format(KILLS, kill)}'", 4 * KILLS)
@@ -118,8 +118,8 @@ def test_many_kills(lab: Stack, node: str, kill: str, a_kill: int) -> None:
 
 
 @only_in_drills
-def test_many_kills_of_a_sender_with_an_unstable_receiver(lab: Stack) -> None:
-    """Queues, and sent lines without an acknowledgement, survive a kill."""
+def test_repeated_kills_of_a_sender_lose_no_line_while_a_receiver_restarts(lab: Stack) -> None:
+    """Queued lines survive a kill, and so do lines that were sent but not yet acknowledged."""
     mark, many = f"mark{time.time_ns()}", LINES_PER_SECOND * 3 * KILLS
     stream(lab, mark, many)
     lab.on("lb1", f"systemd-run --quiet --collect --unit comes-and-goes bash -c '{COMES_AND_GOES}'")

@@ -1,6 +1,6 @@
 """`cluster drill` with the faults that a container cannot have, in a virtual machine. `make drill` runs it.
 
-The cluster has one node, so these tests show that each fault happens and ends, but no takeover.
+The cluster has one node, so these tests only show that each fault begins and ends. They cannot show a takeover.
 """
 
 import os
@@ -45,7 +45,7 @@ slo: {{outage: 10m, failed_requests: 100}}
 PATIENCE = 1800  # seconds for a command, because the machine is emulated
 BOOT_ID = "cat /proc/sys/kernel/random/boot_id"
 FREE = "stat -f -c %a /var/log/cluster"  # in blocks
-# The kernel writes a new file to the disk after 30 seconds. This keeps it only in memory.
+# The kernel writes a new file to the disk after 30 seconds. This command turns that off, then creates a file.
 UNSAVED = "sync; sysctl -q vm.dirty_writeback_centisecs=0; echo text > /var/tmp/unsaved"
 
 
@@ -108,7 +108,7 @@ def test_a_machine_without_network_accepts_logins(machine: Machine) -> None:
     assert row["clients"][0]["outage"] > 40
 
 
-def test_a_machine_without_power_loses_its_memory_and_boots_again(machine: Machine) -> None:
+def test_a_power_cut_loses_unsaved_data_and_the_machine_boots_again(machine: Machine) -> None:
     before = machine.ssh(BOOT_ID)
     machine.ssh(UNSAVED)
     row = drill(machine, "web/shop/node-killed", lambda: machine.ssh(BOOT_ID, check=False) not in ("", before))

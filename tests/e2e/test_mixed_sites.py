@@ -1,4 +1,4 @@
-"""Two sites that are each active for one database, and follow for the other. `make drill` runs it."""
+"""Each of two sites is active for one database and replicates the other database. `make drill` runs it."""
 
 from collections.abc import Iterator
 

@@ -1,4 +1,4 @@
-"""Faults fire alerts, which reach their receiver. After the fault, the receiver gets the end of the alert.
+"""Faults fire alerts, which reach their receiver. When a fault ends, the receiver learns that it is resolved.
 
 `make test` causes the fast faults, all at the same time. `make drill` causes the others.
 """
@@ -242,7 +242,7 @@ for name, value in planted.items():
         print(f"node_filesystem_{name}_bytes{labels} {value(day) * 1e9:.0f} {at}")
 print("# EOF")
 """
-# Alerts that depend on the load of this machine, which all nodes share. The tests ignore them.
+# Alerts that depend on the load of this machine, because all nodes run on it. The tests ignore them.
 SHARED = {"DiskFilling", "DiskFull", "FrontendSlow", "InodesFilling", "MemoryShort"}
 
 
@@ -294,7 +294,7 @@ def test_faults_fire_and_resolve(lab: Stack, receiver: Receiver, browser: Browse
     agree(lab, browser)
 
 
-def test_a_dead_node_is_one_alert(lab: Stack, receiver: Receiver, browser: Browser) -> None:
+def test_a_dead_node_fires_only_one_alert(lab: Stack, receiver: Receiver, browser: Browser) -> None:
     lab.lab.kill("web1")
     wanted = {("NodeDown", "web1")}
     try:
@@ -374,12 +374,12 @@ def test_a_forecast_finds_a_disk_that_fills(lab: Stack) -> None:
     ends = [datetime.fromisoformat(row["runs_out"][end]).timestamp() for end in ("earliest", "latest")]
     assert ends[0] - 86400 / 2 <= full <= ends[1] + 86400 / 2, (
         row
-    )  # with noise, the limit is reached a few hours before the trend line
+    )  # noisy values reach the limit a few hours before the trend line does
     assert cluster("forecast", "-C", lab.folder).code == 1
 
 
 def test_the_history_of_metrics_is_restored(lab: Stack) -> None:
-    """Restores a backup of Prometheus that was made during writes. Prometheus must be stopped."""
+    """The backup is made while Prometheus writes. The restore is refused until Prometheus is stopped."""
 
     def verb(*words: str, code: int = 0) -> str:
         done = cluster(*words, "-C", lab.folder, timeout=300)
@@ -437,7 +437,7 @@ def test_slow_alerts_fire_and_resolve(lab: Stack, receiver: Receiver) -> None:
     lab.settle()
 
 
-# Moves the data of Prometheus to a small disk, fills it, and frees it. All directories are on one file system.
+# SMALL moves the data of Prometheus to a small tmpfs that a test can fill. LARGE removes the tmpfs again.
 SMALL = """systemctl stop prometheus; mkdir -p /run/small && mount -t tmpfs -o size=24m none /run/small
 cp -a /var/lib/prometheus/metrics2/. /run/small/ && chown prometheus: /run/small
 mount --bind /run/small /var/lib/prometheus/metrics2; systemctl start prometheus"""

@@ -54,7 +54,7 @@ LAST
 END
 chmod 755 /usr/local/bin/move-address"""
 CALLS = "journalctl -t moved --output cat"
-# From outside, the nodes' own addresses are unreachable, and SSH uses others.
+# Makes the IPv4 addresses of the nodes unreachable from the control machine. SSH still works, over IPv6.
 UNREACHABLE = (
     "nft 'table ip outside { chain closed { type filter hook input priority -300; ip saddr 10.89.167.1 drop; }; }'"
 )
@@ -128,7 +128,7 @@ def test_program_of_the_operator_is_called_with_each_change(site: Site) -> None:
     wait_for("lb2 to have the addresses again", lambda: site.holds("lb2"), 10)
 
 
-def test_both_addresses_survive_their_holder_and_a_broken_program(site: Site) -> None:
+def test_both_addresses_fail_over_despite_a_broken_notify_program(site: Site) -> None:
     """The program hangs for one address, and fails for the other. This is the last test, because it kills lb2."""
     site.run("lb1", PROGRAM.replace("LAST", '[ "$2" = edge-vip2 ] || sleep 300; exit 1'))
     began = int(time.time())

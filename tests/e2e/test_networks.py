@@ -106,7 +106,7 @@ def test_virtual_ip_moves_on_the_service_network(apart: Stack) -> None:
     gap = kill_holder(apart, VIP)
     print(f"holder killed: silent for {gap * 1000:.0f} ms")
     assert gap < 1.0
-    apart.settle()  # it may be moving to its preferred node
+    apart.settle()  # the virtual IP might be moving back to its preferred node
     other = apart.holder(VIP)
     assert "eth2" in apart.on(other, f"ip -4 -o address show to {VIP}")
 

@@ -1,6 +1,6 @@
-"""nginx as load balancer and apache as web server, with the same tests as haproxy and nginx.
+"""The fault tests of test_faults.py, with nginx as the load balancer and apache as the web server.
 
-`make drill` runs it. `make test` reloads nginx and kills a server behind it in test_tls.py.
+`make drill` runs this file. In `make test`, test_tls.py reloads nginx and kills a server behind nginx.
 """
 
 from collections.abc import Iterator
@@ -51,7 +51,7 @@ def test_a_killed_server_fails_no_request(nginx: Stack) -> None:
     assert not load.bad
 
 
-def test_virtual_ip_survives_its_holder(nginx: Stack) -> None:
+def test_the_virtual_ip_fails_over_when_its_holder_is_killed(nginx: Stack) -> None:
     gap = kill_holder(nginx, VIP)
     print(f"holder killed: silent for {gap * 1000:.0f} ms")
     assert gap < 1.0

@@ -132,7 +132,7 @@ def test_nodes_that_are_needed_stay(lab: Stack) -> None:
 
 
 def test_nodes_with_data_are_added_and_removed(lab: Stack) -> None:
-    """A share has a fixed number of copies, so these nodes have none."""
+    """A share has a fixed number of copies, so the added and removed nodes hold no copy of it."""
     with leaving_no_trace(lab):
         change(lab, "node add data4 data5 --like data3 --address 10.89.211.24", "node remove data2 data3")
 

@@ -1,4 +1,4 @@
-"""The user's playbooks run around a stage, only if something has changed, and a failure stops the run."""
+"""The user's playbooks run before or after a stage, and only if something has changed. A failure stops the run."""
 
 from collections.abc import Iterator
 from pathlib import Path
@@ -57,7 +57,7 @@ def lab(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Stack]:
 
 
 def applied(folder: Path, *words: str, code: int = 0) -> dict[str, int]:
-    """Run `cluster up`, and return the number of changes by playbook, without those that had nothing to do."""
+    """Run `cluster up`, and return the number of changes for each stage or playbook that ran."""
     done = cluster("up", folder, "--no-verify", "-o", "json", *words)
     assert done.code == code, done
     return {each["name"]: each["changed"] for each in done.json["stages"] if each["seconds"]}

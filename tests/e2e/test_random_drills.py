@@ -1,6 +1,6 @@
 """Many random faults in a row on the three-tier example. `make drill` runs it.
 
-It takes about two hours. The objectives mean something only on a machine that does nothing else.
+It takes about two hours. The check of the objectives is meaningful only on an otherwise idle machine.
 """
 
 import os

@@ -78,7 +78,7 @@ def test_wrong_key_is_named(existing: Path, tmp_path: Path, stack: Stack) -> Non
     assert "Permission denied" in done.err
 
 
-def test_changed_host_key_stops_everything_and_shows_both(existing: Path, stack: Stack) -> None:
+def test_a_changed_host_key_stops_the_run_and_shows_both_fingerprints(existing: Path, stack: Stack) -> None:
     assert cluster("up", existing, "--only", "base", "--no-verify").code == 0
     key = "/etc/ssh/ssh_host_ed25519_key"
     stack.on(
@@ -174,7 +174,7 @@ def begin(stack: Stack, stage: str) -> "subprocess.Popen[str]":
     return running
 
 
-def test_one_ctrl_c_stops_after_the_task_and_up_continues(stack: Stack) -> None:
+def test_one_ctrl_c_stops_after_the_current_task_and_the_next_up_succeeds(stack: Stack) -> None:
     stack.on("web1", "echo broken > /etc/nginx/nginx.conf")
     running = begin(stack, "base")
     running.send_signal(signal.SIGINT)
@@ -357,7 +357,7 @@ def test_down_removes_everything(tmp_path: Path) -> None:
     assert "nothing to remove" in cluster("down", tmp_path, "--yes").out
 
 
-def test_port_jump_host_and_root_login(existing: Path, stack: Stack, tmp_path: Path) -> None:
+def test_a_custom_port_a_jump_host_and_a_root_login_work(existing: Path, stack: Stack, tmp_path: Path) -> None:
     """ops1 is a jump host. web1 has another SSH port, and a login as root without sudo."""
     daemon = "/usr/sbin/sshd -f /dev/null -o Port=2222 -o AllowTcpForwarding=yes -o PidFile=/run/second.pid"
     for node in ("ops1", "web1"):
@@ -374,7 +374,7 @@ def test_port_jump_host_and_root_login(existing: Path, stack: Stack, tmp_path: P
         (home / "config").chmod(0o600)
         change(existing, "ssh: {user: admin,", "ssh: {user: root, sudo: false, port: 2222, jump: 10.89.60.31,")
         change(existing, "  web2: {address: 10.89.60.22}\n", "")
-        # ssh to the jump host uses the configuration of the operator; this one is for this command only
+        # ssh reads ~/.ssh for the jump host, so mount the test's directory there, for this command only
         Path("~/.ssh").expanduser().mkdir(mode=0o700, exist_ok=True)
         script = (
             f"mount --bind {home} ~/.ssh && {CLUSTER} up {existing} --only base --no-verify >&2 && "

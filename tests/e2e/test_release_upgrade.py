@@ -26,7 +26,7 @@ pytestmark = only_in_drills
 TEXT = (CHECKOUT / "inventories/three-tier/topology.yml").read_text(encoding="utf-8")
 INTERRUPTIONS = 10
 CODES = {None: (0,), signal.SIGINT: (130, -signal.SIGINT), signal.SIGKILL: (-signal.SIGKILL,)}
-MACHINES = ("db1", "db2", "db3")  # apt takes minutes for each, so the first two have all three tiers
+MACHINES = ("db1", "db2", "db3")  # only three, because apt takes minutes per machine; db1 and db2 run all tiers
 SERVICES = """
 time: {servers: [db1, db2]}
 load_balancers:
@@ -87,14 +87,14 @@ def replication(tmp_path: Path) -> Iterator[Database]:
 
 
 def on_machines(stack: Stack, found: machines.Machines, records: Path) -> Database:
-    """Return the database of machines. Tests reach their containers like those of a lab."""
+    """Return a `Database` for existing machines. Tests reach their containers as they reach those of a lab."""
     stack.lab = Lab(found.name, found.engine, {}, "")
     mode = replace(REPLICATION, database=GALERA.database, nodes=GALERA.nodes, port=GALERA.port)
     return Database(stack, str(found.subnet[100]), records, mode)
 
 
 def upgrade(database: Database, span: float) -> None:
-    """Repeat an upgrade until it is no longer interrupted. span: about the seconds for one node."""
+    """Repeat an upgrade until it is no longer interrupted. One node takes about `span` seconds."""
     nodes = tuple(database.stack.workspace.topology.nodes)
     interruptions = Interruptions(moments(database.mode.name, INTERRUPTIONS, len(nodes), span), len(nodes))
     with clients_of(database) as clients:
@@ -116,7 +116,7 @@ def test_machines_are_upgraded_in_place(replication: Database) -> None:
     upgrade(replication, span=120)
 
 
-def test_a_lab_gets_new_nodes(galera: Database) -> None:
+def test_a_lab_is_upgraded_by_replacing_its_nodes(galera: Database) -> None:
     upgrade(galera, span=45)
 
 

@@ -68,7 +68,7 @@ def lab(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Stack]:
 
 
 def brought_up(lab: Stack, key: str, text: str = TOPOLOGY + REPOSITORY) -> Done:
-    """Run the stage `base` with this section, and with one of the two keys."""
+    """Run the stage `base` with the topology in `text`, and with the signing key "right" or "wrong"."""
     (lab.folder / "keys/hello.asc").write_text(lab.on("shelf1", f"cat /root/{key}.asc"))
     (lab.folder / "topology.yml").write_text(text)
     return cluster("up", lab.folder, "--only", "base", "-o", "json", timeout=600)

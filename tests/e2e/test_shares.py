@@ -1,4 +1,4 @@
-"""Shares continue without one of their nodes, lose no synced write, and heal by themselves."""
+"""Shares keep working when one of their nodes fails, lose no synced write, and heal by themselves."""
 
 import json
 import re
@@ -131,7 +131,7 @@ class Share:
         return max(number, key=lambda node: number[node])
 
     def under(self, what: str, fault: Callable[[], object], repair: Callable[[], object]) -> None:
-        """Cause a fault while fs1 writes, change many files, repair it, and compare the copies."""
+        """Cause a fault while fs1 writes, change many files, repair the fault, and compare the copies."""
         wait_for("all copies", self.healed, HEAL_SECONDS, every=1)
         self.write("fs1", WRITER.replace("SHARE", self.name))
         fault()
@@ -193,7 +193,7 @@ def test_one_copy_continues_with_the_arbiter(share: Share) -> None:
 
 
 def test_a_node_cannot_use_the_share_of_others(share: Share) -> None:
-    """It has a valid certificate, and passes the firewall, because it mounts another share."""
+    """The node `client` mounts another share, so it has a valid certificate and passes the firewall."""
     server = share.stack.workspace.inventory.host("fs1").address
     attempt = (
         "mkdir -p /run/other; mount -t glusterfs {}:/{} /run/other >&2; "
@@ -216,7 +216,7 @@ def test_a_lost_node_is_refilled_by_the_next_up(share: Share) -> None:
 
 @pytest.mark.parametrize("nodes", [("fs1", "fs2", "client"), ("fs1", "fs2", "fs3")], ids=["away", "back"])
 def test_a_copy_moves_to_another_node(share: Share, nodes: tuple[str, ...]) -> None:
-    """Clients continue meanwhile. When it moves back, the node still has its former copy, with an older file."""
+    """Clients keep writing. When the copy moves back, fs3 still has its old copy, with an outdated file."""
     topology = share.stack.folder / "topology.yml"
 
     def move() -> None:
@@ -239,7 +239,7 @@ def test_a_backup_has_all_files(share: Share, tmp_path: Path) -> None:
 
 
 def test_clients_of_nfs_continue_with_another_server(share: Share) -> None:
-    """The node of the server loses power, and perhaps holds the virtual IP, too."""
+    """The node with the active NFS server loses power. It might also hold the virtual IP."""
     wait_for("all copies", share.healed, HEAL_SECONDS, every=1)
     share.stack.on("fs1", "rm -rf /srv/uploads/public; mkdir /srv/uploads/public; chmod 777 /srv/uploads/public")
     share.write("client", NFS_WRITER)

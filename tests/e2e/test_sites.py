@@ -71,7 +71,7 @@ def disaster(sites, lost, run):
 
 
 def come_back(sites, lost, ledger, run):
-    """Start the lost site, and check that exactly the writes that the other one lacks are saved and restorable."""
+    """Start the lost site. Check that `rejoin` saves exactly the missing writes, and that they can be replayed."""
     active, records = OTHER[lost], ledger.records()
     present = {row.number for rows in sites.rows(ledger.table, active).values() for row in rows}
     missing = {each.number for each in records if each.kind == OK} - present
@@ -178,7 +178,7 @@ def test_a_site_that_is_cut_off_stops_by_itself_and_continues_afterwards(sites):
 
 @only_in_drills
 @pytest.mark.parametrize("lost", ["west", "north"])
-def test_the_active_site_continues_without_the_other_site_or_the_witness(sites, lost):
+def test_the_active_site_continues_if_either_the_other_site_or_the_witness_is_cut_off(sites, lost):
     with sites.ledger("east") as ledger:
         sites.run("site", "cut", lost)
         ledger.run(15)

@@ -243,7 +243,7 @@ def test_a_spare_takes_the_place_of_a_dead_node(shop: Shop) -> None:
 
 def test_a_replaced_node_that_returns_is_ignored(shop: Shop) -> None:
     shop.stack.on("rep2", "systemctl start mariadb || true", 120)
-    assert shop.row("orders")["acknowledging"] == 1  # the firewall blocks it
+    assert shop.row("orders")["acknowledging"] == 1  # the firewall blocks rep2
     shop.stack.on("rep1", "nft delete table inet cluster")  # as without a firewall
     wait_for(
         "the problem to be reported",

@@ -120,7 +120,7 @@ def plant(stack: Stack, node: str, name: str, chain: str, key: str = "") -> None
 
 
 def made(authority: Authority, *, begins: datetime, days: int = 90) -> tuple[str, str]:
-    """Return a certificate for lb1 with its key, from any authority."""
+    """Return a certificate for lb1 that `authority` has signed, and the certificate's key."""
     key = private_text(ec.generate_private_key(ec.SECP256R1()))
     names = frozenset({"lb1", "lb1.e2e-tls.internal", "shop.example.com"})
     terms = Terms(names, frozenset({LB1}), "server", timedelta(days=days))
@@ -216,7 +216,7 @@ def test_a_plan_shows_expiry_dates_and_creates_nothing(tls: Stack) -> None:
     )
 
 
-def test_offline_root(tls: Stack, tmp_path: Path) -> None:
+def test_with_an_offline_root_renewals_work_but_new_domains_are_refused(tls: Stack, tmp_path: Path) -> None:
     """Only commands that need the key of the root fail, and they name the reason."""
     (tmp_path / "pass").write_text("correct horse battery staple\n")
     words = ("-C", tls.folder, "--passphrase-file", tmp_path / "pass", tmp_path / "root.key")
@@ -235,7 +235,7 @@ def test_offline_root(tls: Stack, tmp_path: Path) -> None:
     assert serial(client_context(tls), LB1, 443, "new.example.org")
 
 
-def test_own_certificate(tls: Stack) -> None:
+def test_a_certificate_of_the_operator_is_validated_and_used(tls: Stack) -> None:
     """Certificates of the operator are checked before any change, and then used."""
     now = datetime.now(UTC)
     scope = Scope(frozenset({"example.com"}), frozenset({"10.89.122.0/25"}))
@@ -262,7 +262,7 @@ def test_own_certificate(tls: Stack) -> None:
     (tls.folder / "topology.yml").write_text(text)
 
 
-def test_acme(tls: Stack) -> None:
+def test_both_engines_get_certificates_from_an_acme_service(tls: Stack) -> None:
     """Both engines answer the challenges of a real ACME service, and use its certificate."""
     root = pebble(tls)
     text = (tls.folder / "topology.yml").read_text()

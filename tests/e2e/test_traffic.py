@@ -22,7 +22,7 @@ BALANCERS = {"haproxy": "10.89.74.11", "nginx": "10.89.74.12"}
 SILENCE = 4.0  # seconds; longer than server_timeout and client_timeout
 LONG_SILENCE = 65.0  # longer than the default time limits of nginx and Apache
 UPLOAD = 200_000_000  # bytes
-# Ports that lead through web servers. Requests alternate between nginx and Apache, so two of them reach both.
+# Ports that lead through web servers. Each is listed twice, because requests alternate between nginx and Apache.
 BOTH_SITES, BOTH_GRPC_SITES = (82, 82), (88, 88)
 TOPOLOGY = """
 name: e2e-traffic
@@ -152,7 +152,7 @@ def test_host_and_path_choose_the_backend(address: str, host: str, path: str, no
 
 
 def test_servers_can_be_outside_of_the_cluster(address: str) -> None:
-    """The test itself serves a port of this machine."""
+    """The test runs the backend server itself, on the control machine."""
     with ThreadingHTTPServer(("10.89.74.1", 3020), application.Http) as server:
         Thread(target=server.serve_forever, daemon=True).start()
         wait_for("the server", lambda: protocols.request((address, 89))[0] == 200, 10)
@@ -180,7 +180,7 @@ def test_clients_are_limited(address: str) -> None:
     assert found[-1] == 429
 
 
-def test_spare_server_and_error_page(stack: Stack, address: str) -> None:
+def test_requests_fall_back_to_the_spare_server_and_then_to_the_error_page(stack: Stack, address: str) -> None:
     def answer() -> tuple[int, str]:
         status, text = protocols.request((address, 83))
         return status, text.split()[0]

@@ -23,7 +23,7 @@ def files(groups: Mapping[str, Iterable[str]], hosts: Mapping[str, Mapping[str, 
 
 
 def by_hosts(hosts: Mapping[str, Mapping[str, Any]], variable: str) -> dict[str, Any]:
-    """Return the values of a variable by the hosts that have them, or by `all`."""
+    """Return the values of a variable. Each key lists the hosts with that value, or is `all` for all hosts."""
     same = defaultdict(list)
     for host, own in sorted(hosts.items()):
         if variable in own:
@@ -34,7 +34,7 @@ def by_hosts(hosts: Mapping[str, Mapping[str, Any]], variable: str) -> dict[str,
 
 
 def described(values: Mapping[str, Any]) -> list[str]:
-    """Return the lines for the values of a variable. A value that resembles an earlier one is a difference."""
+    """Return the lines for the values of a variable. A value that resembles an earlier one is shown as a diff."""
     found: list[str] = []
     earlier: dict[str, list[str]] = {}
     for hosts, value in values.items():
@@ -49,7 +49,7 @@ def described(values: Mapping[str, Any]) -> list[str]:
 
 
 def difference(old: list[str], new: list[str]) -> list[str]:
-    """Return the changed lines, each group of them between unchanged lines."""
+    """Return the changed lines as a diff with one line of context."""
     lines = list(unified_diff(old, new, n=1, lineterm=""))[2:]
     return [f"  {line}" for line in lines if not line.startswith("@@")]
 

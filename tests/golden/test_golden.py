@@ -1,6 +1,6 @@
 """Compare topologies with their expected errors, inventories and status pages.
 
-A new case is a new .yml. `UPDATE_GOLDEN=1 pytest tests/golden` writes the expected output; read it.
+To add a case, add a .yml file, run `UPDATE_GOLDEN=1 pytest tests/golden`, and review the files that it writes.
 """
 
 import os

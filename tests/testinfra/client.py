@@ -35,14 +35,14 @@ class Answer:
 
 
 def reaches(node: Any) -> bool:
-    """Return whether this machine can reach a node's own address. SSH may use another one, or a jump host."""
+    """Return whether this machine can reach a node's own address. SSH might use a different route."""
     direct = node.vars["ansible_host"] == node.address and "ProxyJump" not in node.vars["ansible_ssh_common_args"]
     return direct or any(answers(node.address, port) for port in {SSH_PORT, node.vars["ansible_port"]})
 
 
 @cache
 def answers(address: str, port: int) -> bool:
-    """Return whether a port accepts or refuses connections from this machine."""
+    """Return whether a port responds to this machine at all. A refused connection counts as a response."""
     try:
         socket.create_connection((address, port), timeout=1).close()
     except ConnectionRefusedError:
@@ -65,7 +65,7 @@ def has_route(address: str) -> bool:
 def send(node: Any, request: Request) -> Response:
     """Send a request to a service of a node, and return the response. Raises OSError if there is none.
 
-    The request is sent from this machine, or from the node itself if this machine cannot reach it.
+    The request is sent from this machine, or from the node itself if this machine cannot reach the node.
     """
     if reaches(node):
         return client_on_node.send(request)

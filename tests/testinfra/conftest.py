@@ -62,7 +62,7 @@ def role_of(path: Path) -> str:
 
 
 def nodes_of(config: pytest.Config, role: str) -> list[Host]:
-    """Return the nodes with a role that are to be verified."""
+    """Return the nodes that have a role and are selected for verification."""
     only = config.cluster_nodes  # type: ignore[attr-defined]
     hosts = config.cluster_workspace.inventory.group(role)  # type: ignore[attr-defined]
     return [host for host in hosts if only is None or host.name in only]
@@ -132,7 +132,7 @@ def databases(pytestconfig: pytest.Config) -> Mapping[str, Database]:
 
 @pytest.fixture(scope="session")
 def paired(databases: Mapping[str, Database]) -> set[str]:
-    """Return the databases that are one of two sites. The tests of role sites check which of them take writes."""
+    """Return the databases that form two-site pairs. The tests of the role `sites` check which take writes."""
     return {site for name, each in databases.items() if each.second_site for site in (name, each.second_site.of)}
 
 
@@ -156,7 +156,7 @@ def shut(pytestconfig: pytest.Config, fences: Mapping[str, object]) -> Mapping[s
 
 @pytest.fixture(scope="session")
 def applications(pytestconfig: pytest.Config) -> frozenset[str]:
-    """Return the backends that lead to applications of the user, which may not be installed yet."""
+    """Return the backends that lead to the user's applications. An application might not be installed yet."""
     return application_backends(pytestconfig.cluster_workspace.topology)  # type: ignore[attr-defined]
 
 

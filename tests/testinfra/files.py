@@ -14,7 +14,7 @@ SOURCE = (Path(__file__).parent / "files_on_node.py").read_text()
 
 @dataclass(frozen=True)
 class Files:
-    """A question for COLLECT about files: their content, or a line with mode, owner, group and path for each."""
+    """A question for COLLECT about files. It asks for their content, or for their mode, owner, group and path."""
 
     paths: tuple[str, ...]
     about: Literal["content", "access"]

@@ -1,4 +1,4 @@
-"""Print the content and the permissions of files as JSON. It runs once on each node, for all files."""
+"""Print the content and the permissions of files as JSON. This program runs once on each node, for all files."""
 
 import grp
 import json
@@ -15,7 +15,7 @@ def main(request: dict[str, list[str]]) -> None:
 
 
 def found(answer: Callable[[Path], str], path: str) -> str | None:
-    """Return the answer about a file, None if there is none."""
+    """Return the result of `answer` for a file, or None if the file cannot be read."""
     try:
         return answer(Path(path))
     except OSError:

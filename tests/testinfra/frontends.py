@@ -1,4 +1,4 @@
-"""Checks of the frontends of load balancers, which send requests as clients do."""
+"""Checks of the frontends of load balancers. The checks send requests as clients do."""
 
 import base64
 import time
@@ -16,7 +16,7 @@ from tls import Tls
 from cluster_cli.security.secrets.store import Secrets
 
 Report = Callable[[str, object], None]  # pytest's record_property
-NO_SERVER = 503  # haproxy answers this if all servers are down, which another test reports
+NO_SERVER = 503  # haproxy's status if all servers are down; another test reports that case
 LIMIT = 100  # frontends with a rate limit below this many requests are skipped, because the tests could hit it
 HELD = 7.0  # seconds; longer than a load balancer queues a connection (roles/haproxy: __haproxy_wait_seconds)
 
@@ -24,7 +24,7 @@ HELD = 7.0  # seconds; longer than a load balancer queues a connection (roles/ha
 def patience(backend: dict[str, Any]) -> float:
     """Return how many seconds a connection must stay open to show that it has reached a server.
 
-    The long wait for database backends rarely takes that long, because a database server sends data at once.
+    Database backends get a long limit. It is rarely reached, because a database server sends data at once.
     """
     return HELD if backend.get("one_at_a_time") else 0.5
 
@@ -49,12 +49,12 @@ class Endpoint:
 
     @property
     def status(self) -> int:
-        """Return the expected status of this page."""
+        """Return the expected HTTP status for `path`."""
         check = self.backend["check"]
         return int(check["expect"]) if check["type"] == "http" else 200
 
     def get(self, **headers: str) -> Answer:
-        """Request this page."""
+        """Request `path`."""
         host = self.backend["check"]["host"]
         named = {"Host": host} if host else {}
         return client.get(
@@ -70,7 +70,7 @@ class Endpoint:
 
 
 def endpoints(node: Any, engine: str, mode: str) -> Iterator[Endpoint]:
-    """Yield the frontends of a load balancer in one mode that lead to a backend."""
+    """Yield the frontends of a load balancer that have the given mode and lead to a backend."""
     backends = {backend["name"]: backend for backend in node.vars[f"{engine}_backends"]}
     for frontend in node.vars[f"{engine}_frontends"]:
         if frontend["mode"] == mode and "backend" in frontend:
@@ -86,8 +86,8 @@ def endpoints(node: Any, engine: str, mode: str) -> Iterator[Endpoint]:
 def can_be_used(frontend: dict[str, Any], endpoint: Endpoint) -> bool:
     """Return whether these tests can use a frontend.
 
-    They cannot if it is for gRPC or a cache, if it has a low rate limit, or if a route sends the test page to
-    another backend.
+    A frontend is unusable if it is for gRPC or a cache, if it has a low rate limit, or if a route sends the test
+    page to another backend.
     """
     everyone = [path["path"] for host in frontend.get("hosts", ()) if not host["names"] for path in host["paths"]]
     elsewhere = any(f"{endpoint.path}/".startswith(f"{path.rstrip('/')}/") for path in everyone)
@@ -160,8 +160,8 @@ def tcp_frontends_reach_a_server(
     """Check that every TCP frontend reaches a server.
 
     Args:
-        applications: The backends that lead to the user's applications. An application may close a connection at
-            once, so that is only reported as a note.
+        applications: The backends that lead to the user's applications. Some applications close connections at
+            once, so a closed connection is only reported as a note.
         shut: The backends of fenced databases. Their frontends must not reach a server.
     """
     for endpoint in endpoints(node, engine, "tcp"):
@@ -213,7 +213,7 @@ def redirects_lead_to_tls(node: Any, engine: str) -> None:
 
 
 def statistics(node: Any, engine: str, path: str) -> tuple[int, int]:
-    """Return the status of the statistics page without and with the password, 0 for no answer."""
+    """Return the statistics page's HTTP status without the password, and with it. 0 means no answer."""
     secrets = Secrets.open(Path(node.vars["cluster_secrets"]), node.vars["cluster_name"])
     known = base64.b64encode(f"stats:{secrets.get('stats_password')}".encode()).decode()
     stats = node.vars[f"{engine}_stats"]

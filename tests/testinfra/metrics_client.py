@@ -29,7 +29,7 @@ for path in sys.argv[3:]:
 def ask(prefix: str, *paths: str):  # noqa: ANN201
     """Return a function for COLLECT: the node requests pages from its own service, at its network address.
 
-    `prefix` is the name of the role, whose variables have the address and the port.
+    `prefix` is the name of the role. The variables PREFIX_address and PREFIX_port locate the service.
     """
     return lambda node: Program(ASKING, arguments(node, prefix, *paths))
 

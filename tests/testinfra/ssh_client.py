@@ -1,4 +1,4 @@
-"""An SSH client with new keys and certificates, which may be invalid."""
+"""An SSH client that logs in with newly created keys and certificates, including deliberately invalid ones."""
 
 import re
 import subprocess
@@ -102,7 +102,7 @@ def listed(messages: str, words: str) -> frozenset[str]:
 def log_in_to_node(node: Any) -> Login:
     """Log in with the account that nodes use, and accept only the host certificate of this node.
 
-    Three certificates are offered: for another address, for another principal, and a valid one. ssh stops at the
+    ssh offers a certificate for another address, then one for another principal, then a valid one. It stops at the
     first one that the server accepts. The output is the umask, and the limits of core dumps and idle time.
     """
     certificates = [

@@ -43,7 +43,7 @@ COLLECT = {
     "hostname": files.content("/proc/sys/kernel/hostname", "/etc/hostname"),
     "resolved": Program(RESOLVE),
     "packages": "dpkg-query -W -f '${Package} ${db:Status-Status}\\n'",
-    # a node without additional repositories has no such file, so it does not run apt
+    # run apt only if the node has additional repositories
     "repositories": "! ls /etc/apt/sources.list.d/cluster-* >/dev/null 2>&1 || "
     "apt-get indextargets --format '$(SOURCESENTRY)' 'Created-By: Packages'",
     "unfinished": "dpkg --audit; ls /var/lib/dpkg/updates",

@@ -69,9 +69,9 @@ def test_requests_from_other_machines_are_refused(asked):
 
 
 def test_clients_get_answers_from_all_frontends(node, observed, applications):
-    """Frontends of the user's applications, which may not be installed yet, are ignored.
+    """Frontends of the user's applications are ignored, because the applications might not be installed yet.
 
-    The tests of the load balancers report them.
+    The tests of the load balancers report such frontends.
     """
     assert observed["seen"].rc == 0, observed["seen"].stderr[-1000:]
     foreign = {each["params"]["module"] for each in targets(node) if each["labels"].get("proxy") in applications}

@@ -61,7 +61,7 @@ def test_every_certificate_is_valid(node, observed):
         description = describe(read_chain(chains[row["name"]])[0])
         terms = Terms(names, addresses, row["usage"], description.life - CLOCK_SKEW)
         why = why_renew(chains[row["name"]], publics[row["name"]], authority, terms, now)
-        # the next `cluster up` renews those in the last third of their life
+        # accept a certificate in the last third of its life, because the next `cluster up` renews it
         assert why in ("", "it is in the last third of its life"), f"{row['name']}: {why}"
 
 

@@ -1,4 +1,4 @@
-"""Tests of the distance between the sites of a lab. They check only lower bounds, which hold on a busy machine."""
+"""Tests of the delay between the sites of a lab. They check only lower bounds, so they pass on a busy machine."""
 
 import re
 
@@ -54,7 +54,7 @@ def test_both_directions_add_up_to_the_round_trip(inventory, observed_on):
 
 
 def test_loss_is_as_in_the_topology(node, observed):
-    """Counting lost packets would take thousands of them, and could fail by chance."""
+    """Read the iptables rule, because measuring the loss needs thousands of packets and could fail by chance."""
     assert observed["rules"].rc == 0, "the iptables chain cluster-link is not loaded"
     found = re.search(r"--probability ([\d.]+)", observed["rules"].stdout)
     assert (float(found[1]) * 100 if found else 0) == pytest.approx(node.vars["distance_loss_percent"], abs=1e-5)

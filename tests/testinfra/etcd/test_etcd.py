@@ -1,4 +1,4 @@
-"""Tests of etcd: clients write and read through each member, and each account has only its own keys."""
+"""Tests of etcd: clients write and read through each member, and need a certificate and a password."""
 
 import json
 
@@ -7,7 +7,7 @@ import units
 
 from cluster_cli.nodes.collect import Program
 
-# Writes a key through this member, reads it through all others, and tries what is forbidden.
+# Writes a key through this member, reads it through all others, and tries requests that lack credentials.
 CLIENT = """
 import http.client, json, secrets, ssl, sys
 sys.path.insert(0, "/usr/local/lib/cluster/etcd")

@@ -44,7 +44,7 @@ ASK = {"unused port": unused_port}
 
 
 def normalized(listing):
-    """Return a listing of nft without differences between versions: braces around one range, counts of sets."""
+    """Remove from an nft listing what differs between versions: braces around one range, and counts of sets."""
     return re.sub(r"\t# count \d+$", "", re.sub(r"\{ ([0-9./-]+) \}", r"\1", listing), flags=re.MULTILINE)
 
 
@@ -80,7 +80,7 @@ def test_undeclared_ports_do_not_answer(node, asked):
 
 
 def sockets(outcome):
-    """Return the processes of every listening socket by (protocol, address, port). The address may be '*'."""
+    """Return the processes of every listening socket by (protocol, address, port). The address can be '*'."""
     found = {}
     for line in outcome.stdout.splitlines():
         protocol, _, _, _, local, _, *users = line.split()

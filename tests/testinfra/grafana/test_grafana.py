@@ -7,7 +7,7 @@ import units
 
 from cluster_cli.nodes.collect import Program
 
-# Prints the status and text of each path, without a login and as admin.
+# Requests each path twice, first anonymously and then as admin, and prints each status and text.
 ASKING = """
 import base64, json, ssl, sys, urllib.error, urllib.request
 context = ssl.create_default_context(cafile="/etc/cluster/certificates/ca.pem")
@@ -46,7 +46,7 @@ COLLECT = {
 
 
 def answers(observed):
-    """Return the status and text of each path, without a login and as admin."""
+    """Return two responses for each path: the anonymous one and the admin's. Each has a status and a text."""
     assert observed["asked"].rc == 0, observed["asked"].stderr[-1000:]
     rows = (json.loads(line) for line in observed["asked"].stdout.splitlines())
     return {path: (anonymous, admin) for path, anonymous, admin in rows}

@@ -17,7 +17,7 @@ cat <&3 | tail -n 1
 grep -o 'ok [0-9a-f]*' /etc/haproxy/haproxy.cfg
 """
 
-# Results of health checks that reached the node, so that the fault is in the application (haproxy's management
+# With these results, the health check reached the node, so the fault is in the application (haproxy's management
 # guide, section 9.1, check_status).
 APPLICATION_FAULTS = ("L4CON", "L6RSP", "L7RSP", "L7STS", "L7TOUT")
 
@@ -49,7 +49,7 @@ def test_running_process_has_the_configuration_on_disk(observed):
 def test_every_server_is_up(node, observed, shut, applications, inventory, record_property):
     """A down server fails the test, unless it is one of the user's applications on a reachable or external host.
 
-    Such a server is only reported as a note, because the application may not be installed yet.
+    Such a server is only reported as a note, because the application might not be installed yet.
     """
     nodes = {address for host in inventory.hosts for address in (host.address, *host.addresses.values())}
     rows = list(csv.DictReader(io.StringIO(observed["servers"].stdout.removeprefix("# "))))

@@ -23,7 +23,7 @@ for folder in ("/etc/sysctl.d", "/run/sysctl.d", "/usr/lib/sysctl.d"):
             print(*re.findall(r"^-?([a-z][^=]*[^ =]) *=", path.read_text(), re.MULTILINE), sep="\\n")
 """
 # Prints the settings of automatic updates, their next start in local time, and the limit of core dumps.
-# While updates run, the timer has no next start, so the minute of the current one is used.
+# While updates run, the timer has no next start, so the minute in which they started is used.
 SYSTEMD = """
 import json, time
 from cluster_cli.nodes.systemd import BUS, OBJECT, ask, get, properties
@@ -170,7 +170,7 @@ def of_systemd(observed):
 
 
 def overlap(one, other):
-    """Return whether the updates of two nodes may overlap."""
+    """Return whether the update windows of two nodes overlap."""
     first, second = of_systemd(one), of_systemd(other)
     gap = (first["next"] - second["next"]) % DAY
     return gap < second["limit"] or (DAY - gap) % DAY < first["limit"]

@@ -79,7 +79,7 @@ def test_every_virtual_address_serves_clients_unless_it_is_fenced(asked, shut):
 
 
 def connections(node):
-    """Return whether connections stay open, by frontend and virtual address, or the error of those that fail."""
+    """Return for each frontend and virtual address whether a connection stays open, or the error if it fails."""
     found = {}
     for instance in node.vars["keepalived_instances"]:
         address = instance["virtual_address"].split("/")[0]
@@ -105,7 +105,7 @@ ASK = {"kept": connections}
 
 
 def virtual_ports(node, address):
-    """Yield the name, port and seconds to wait of the frontends that listen on a virtual address."""
+    """For each frontend that listens on a virtual address, yield its name, its port and the seconds to wait."""
     service = node.vars["keepalived_service"]
     backends = {backend["name"]: backend for backend in node.vars.get(f"{service}_backends", [])}
     for frontend in node.vars.get(f"{service}_frontends", []):

@@ -13,7 +13,7 @@ MARK = secrets.token_hex(8)
 KEPT, SECURITY = "/var/log/cluster/logs", "/var/log/cluster/security"
 SENDER, RECEIVER = "/etc/cluster/logs/sender.conf", "/etc/cluster/logs/receiver.conf"
 SHIPPING = "/etc/cluster/logs/shipping"
-# Waits until every endpoint has the logs written before now, and prints the errors of late endpoints.
+# Waits until every endpoint has all logs written so far. Prints the errors of endpoints that are still behind.
 SHIPPED = """
 import json, time
 began = time.time()
@@ -26,7 +26,7 @@ while True:
     time.sleep(0.5)
 print(json.dumps({name: row["error"] or "it is too slow" for name, row in results.items() if name in late}))
 """
-SECONDS = 45  # the first `cluster up` also sends the logs since boot
+SECONDS = 45  # long, because after the first `cluster up` the nodes also send all logs since boot
 
 COLLECT = {
     "service": units.state("cluster-log-sender"),

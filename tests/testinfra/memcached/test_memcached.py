@@ -7,7 +7,7 @@ import units
 
 from cluster_cli.nodes.collect import Program
 
-# Stores a key and reads it. Then it tries the same without a part of the settings.
+# Stores a key and reads it. Then repeats that without an account, with a wrong password, and without TLS.
 CLIENT = """
 import json, sys
 from dataclasses import replace

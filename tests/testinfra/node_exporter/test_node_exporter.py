@@ -8,7 +8,7 @@ import units
 
 from cluster_cli.nodes.collect import Program
 
-# Lists the managed files that were changed. It checks them directly, because the metrics may not show a recent
+# Lists the managed files that were changed. It checks them directly, because the metrics might not show a recent
 # repair yet.
 FILES = """
 import sys
@@ -91,7 +91,7 @@ def test_metrics_are_recent(node, observed):
 
 
 def test_memory_use_is_low(observed):
-    """Memory includes child processes. Shared memory counts in part for each process (Pss in proc(5))."""
+    """Memory includes child processes. Shared memory is divided among its processes (Pss in proc(5))."""
     kilobytes = [int(row) for row in observed["memory"].stdout.splitlines()]
     assert len(kilobytes) == 2
     assert all(kilobytes)

@@ -8,8 +8,8 @@ BOUND = 0.1  # seconds
 NORMAL, ALONE = "Normal", "7F7F0101"
 
 # Counts the other time servers that do not follow this one or have not answered. Stratum 10 is a local clock.
-# `sources` can show stratum 0 for a server that follows this one, because its samples are ignored. `ntpdata` has
-# the stratum in its last answer.
+# `sources` can show stratum 0 for a server that follows this one, because chrony ignores that server's samples.
+# So the command also asks `ntpdata`, which shows the stratum from the server's last answer.
 RIVALS = """chronyc -c -n sources | awk -F, '$1 == "=" && $4 <= 10 {print $3}' |
     xargs -rn1 chronyc -n ntpdata | awk '$1 == "Stratum" && $3 <= 10' | wc -l"""
 

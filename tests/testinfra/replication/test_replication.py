@@ -153,7 +153,7 @@ def test_servers_start_read_only(node, observed):
 def test_acknowledged_writes_are_on_disk_and_on_a_replica(node, observed):
     engine, found = node.vars["replication_engine"], table(observed["variables"])
     expected = DURABLE[engine] | (FOLLOWS if look(observed).get("follows") else WAITS)[engine]
-    if look(observed).get("site_primary"):  # it must not acknowledge the writes of the other site
+    if look(observed).get("site_primary"):  # this node must not acknowledge the writes of the other site
         del expected[ACKNOWLEDGES[engine]]
     assert {name: found[name] for name in expected} == expected
     name, least = LONGEST[engine]

@@ -23,7 +23,7 @@ COLLECT = {
 
 @pytest.fixture
 def rows(pytestconfig, observed_on):
-    """Return the state of each pair whose nodes are all verified, with the lag that its passive site may have."""
+    """Return the state of each pair of sites. A pair is left out unless this run verifies all its nodes."""
 
     def report(node, name):
         lines = observed_on(node)["reports"].stdout.splitlines()

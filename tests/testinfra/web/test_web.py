@@ -26,7 +26,7 @@ def test_configuration_on_disk_is_valid(observed):
 
 
 def pages(node):
-    """Return the sites that accept HTTP/1.1; those for gRPC may not."""
+    """Return all sites except those for gRPC, which might not accept HTTP/1.1."""
     return [site for site in node.vars["web_sites"] if not site["upstream"].startswith("grpc://")]
 
 

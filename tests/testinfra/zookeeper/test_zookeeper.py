@@ -6,7 +6,7 @@ import shlex
 import sandbox
 import units
 
-# Writes a key through this member, reads it through all others, and tries what is forbidden.
+# Writes a key through this member, reads it through all others, and tries requests that lack credentials.
 CLIENT = """
 import json, secrets, socket, ssl, sys
 sys.path.insert(0, "/usr/local/lib/cluster/zookeeper")

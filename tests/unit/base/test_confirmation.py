@@ -31,14 +31,14 @@ def test_without_a_terminal_only_the_error_is_printed(answer: TextIO, capsys: py
 
 
 def test_without_standard_input_only_the_error_is_printed(monkeypatch: pytest.MonkeyPatch) -> None:
-    """This also applies if the caller has closed standard input."""
+    """Python sets `sys.stdin` to None if the caller has closed standard input."""
     monkeypatch.setattr(sys, "stdin", None)
     with pytest.raises(ClusterError, match="there is no terminal"):
         confirm_name("shop", "its nodes will be lost", yes=False)
 
 
 def test_the_name_may_come_through_a_pipe(answer: TextIO, capsys: pytest.CaptureFixture[str]) -> None:
-    """The correct name continues and another one does not. There is no question in either case."""
+    """The correct name is accepted, and a wrong one is refused. No prompt is printed in either case."""
     answer.write("shop\nwrong\n")
     answer.flush()
     confirm_name("shop", "its nodes will be lost", yes=False)

@@ -51,7 +51,7 @@ def test_a_locked_account_is_unlocked_if_it_is_wanted(monkeypatch: pytest.Monkey
     assert [what for what, _ in accounts.steps(["bob"], accounts.accounts())] == ["bob unlocked"]
 
 
-def test_keys_of_other_roles_than_admin_are_restricted() -> None:
+def test_keys_are_restricted_unless_the_role_is_admin() -> None:
     people = [
         {"name": "alice", "role": "admin", "keys": ["ssh-ed25519 A"], "principal": "operator-alice"},
         {"name": "dave", "role": "operator", "keys": ["ssh-ed25519 D"], "principal": "operator-dave"},

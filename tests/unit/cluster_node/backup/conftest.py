@@ -1,4 +1,4 @@
-"""Directories of the program below a temporary directory."""
+"""Fixtures that move the backup program's directories to a temporary directory, and fake its repository."""
 
 from pathlib import Path
 

@@ -69,7 +69,7 @@ def test_broken_chain_is_reported(broken: list[Backup], error: str) -> None:
         copy_chain(broken, SECOND)
 
 
-def test_binlogs_between_a_copy_and_a_goal() -> None:
+def test_only_binlogs_between_the_copy_and_the_target_are_selected() -> None:
     assert ids(binlogs_after(ALL, "main", "1-1-200")) == ["b250", "b300", "b350"]
     assert ids(binlogs_after(ALL, "main", "1-1-200", "1-1-240")) == ["b250"]
     assert binlogs_after(ALL, "main", "1-1-200", "1-9-200") == []
@@ -87,7 +87,7 @@ def test_gap_before_the_copy_is_ignored() -> None:
     assert ids(binlogs_after([each for each in ALL if each.id != "b150"], "main", "1-1-300")) == ["b350"]
 
 
-def test_last_copy_before_a_moment_or_position() -> None:
+def test_the_last_copy_before_a_moment_or_position_is_chosen() -> None:
     assert copy_before(ALL, "main", moment=250.0).id == "i1"
     assert copy_before(ALL, "main", moment=105.0).id == "f1"
     assert copy_before(ALL, "main", position="1-7-299").id == "i1"
@@ -97,7 +97,7 @@ def test_last_copy_before_a_moment_or_position() -> None:
         copy_before(ALL, "other")
 
 
-def test_position_of_the_next_fetch() -> None:
+def test_next_fetch_starts_after_the_last_binlogs_or_else_after_the_first_copy() -> None:
     assert fetched_position(ALL, "main") == "1-1-350"
     assert fetched_position([*ALL[:-1], replace(FIRST, at=900.0, position="1-1-900")], "main") == "1-1-300"
     assert fetched_position([FULL, FIRST], "main") == "1-1-100"
@@ -117,7 +117,7 @@ def test_binlogs_stay_for_the_period_of_restores() -> None:
 
 
 def test_next_fetch_continues_after_weeks_without_writes() -> None:
-    """This holds even if an old backup is kept, whose later changes the nodes no longer have."""
+    """The fetch does not go back to an old backup that is still kept. The nodes no longer have its binlogs."""
     quiet = [replace(FULL, id=f"f{at}", at=float(at), position="1-1-350") for at in (400, 500, 600)]
     expired = expendable([*ALL, *quiet], "main", {"f1", "f600"}, since=550.0)
     kept = [each for each in [*ALL, *quiet] if each not in expired]
@@ -134,7 +134,7 @@ def test_other_databases_are_not_affected() -> None:
 
 
 def test_first_copy_of_the_restore_period_is_kept() -> None:
-    """The policy keeps the last copy of a day, but moments before it need the first one."""
+    """The policy keeps the last copy of a day, but a restore to an earlier moment needs the first copy."""
     later = replace(FULL, id="f2", at=400.0, position="1-2-400")
     expired = expendable([*ALL, later], "main", {"f2"}, since=150.0)
     assert expired == []

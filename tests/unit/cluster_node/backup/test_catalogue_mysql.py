@@ -66,7 +66,7 @@ def test_first_fetch_begins_with_the_first_possible_change() -> None:
     assert fetched_position(ALL, "main") == f"{A}:1-250"
 
 
-def test_goal_with_transactions_of_another_primary() -> None:
+def test_binlogs_reach_a_target_with_transactions_of_another_primary() -> None:
     after = replace(LINE[-1], id="b5", at=400.0, start=f"{A}:1-250", position=f"{A}:1-250,{B}:1-9")
     assert ids(binlogs_after([*ALL, after], "main", LATER.start)) == ["b5"]
     goal = f"{A}:1-250,{B}:1-3"

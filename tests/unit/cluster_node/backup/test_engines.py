@@ -20,7 +20,7 @@ def test_logs_of_mariadb_are_read_from_a_position() -> None:
 
 
 def test_transactions_of_mysql_are_selected() -> None:
-    """Nodes of a group commit in different orders: a later transaction can be before the last needed one."""
+    """Group members commit in different orders, so an unwanted transaction can precede a needed one in the log."""
     words = MYSQL.replay_command(f"{A}:1-5", "", 0, f"{A}:1-8", "", last=False)
     assert words[2:] == [f"--exclude-gtids={A}:1-5", f"--include-gtids={A}:1-8"]
     stop = "2026-11-28 09:00:00"
@@ -42,7 +42,7 @@ def test_server_of_mysql_reports_the_position_of_a_copy() -> None:
 def test_new_restic_waits_for_its_lock_to_change_tags(
     monkeypatch: pytest.MonkeyPatch, version: str, expected: list[list[str]]
 ) -> None:
-    """A running copy holds the lock."""
+    """restic must wait, because a running backup holds the repository's lock."""
     commands: list[tuple[str, ...]] = []
     monkeypatch.setattr(repository.Repository, "run", lambda _, *words: commands.append(words) or version)
     found = repository.Repository({"store": "s", "key": "k", "compression": "auto"})

@@ -30,8 +30,8 @@ def provide(monkeypatch: pytest.MonkeyPatch, given: dict[str, bytes | str], **la
     """Replace the nodes with fakes.
 
     Args:
-        given: By node, the bytes that it sends, or a string with which it fails.
-        later: By node, the bytes that it sends at the next request after a failure.
+        given: Maps each node to the bytes that it sends, or to the message of the error that it raises.
+        later: Maps a node to the bytes that it sends at the next request after a failure.
     """
 
     class Source:

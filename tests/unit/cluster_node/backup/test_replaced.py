@@ -1,4 +1,4 @@
-"""Backups after all nodes of a database were lost, and new ones began with an empty database."""
+"""Backups after all nodes of a database were lost, and new nodes started with an empty database."""
 
 import shutil
 import time
@@ -100,7 +100,7 @@ def test_plan_counts_changes_after_a_selected_backup(
 def test_fetch_from_a_new_database_reports_the_end_of_the_earlier_data(
     position: str, new: bool, repository: FakeRepository, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """A failover that lost two transactions leaves only a gap."""
+    """In the second case, a failover lost two transactions. That is only a gap, not a new database."""
     rows = [
         Backup("f", "main", "full", 1.0, "db1", engine="mysql", position=f"{GROUP}:1-50"),
         Backup("b", "main", "binlogs", 2.0, "db1", start=f"{GROUP}:1-50", position=f"{GROUP}:1-90"),
@@ -131,7 +131,7 @@ def test_latest_state_is_unclear_after_a_replacement(
         assert restore.describe(settings, DATABASE, repository, request)  # type: ignore[arg-type]
 
 
-def test_end_is_a_time_if_numbers_were_used_again(repository: FakeRepository) -> None:
+def test_end_of_the_lost_data_is_given_as_a_time_if_its_gtids_were_reused(repository: FakeRepository) -> None:
     earlier(repository)
     mark = Backup("m", "main", "restored", time.time() - HOUR, "db1", until=0.0, replaced=True)
     new = Backup("f2", "main", "full", time.time(), "db1", position="1-11-9500", history="m")
@@ -151,7 +151,7 @@ def test_end_is_a_time_if_numbers_were_used_again(repository: FakeRepository) ->
         (f"{GROUP}:1-50", f"{GROUP}:1-90", f"{GROUP}:1-88,{OTHER}:1-200", False),  # a failover lost two
     ],
 )
-def test_database_without_the_data_of_its_backups(
+def test_a_database_that_lacks_the_data_of_its_backups_counts_as_replaced(
     copied: str, fetched: str, position: str, expected: bool
 ) -> None:
     backups = [

@@ -100,7 +100,7 @@ def error_of(bucket: s3.Bucket, verb: str = "has_repository") -> str:
     return str(raised.value).removeprefix(f"S3 store {bucket.s3['endpoint']}: ")
 
 
-def test_repository_has_a_config(store: tuple[s3.Bucket, type[Answers]]) -> None:
+def test_a_repository_is_detected_by_its_config_object(store: tuple[s3.Bucket, type[Answers]]) -> None:
     bucket, handler = store
     assert bucket.has_repository() is False
     handler.responses = {"GET": (200, "", ""), "PUT": (200, "", "")}
@@ -146,7 +146,7 @@ def test_refusals_are_explained(
 def test_wrong_clock_is_reported(store: tuple[s3.Bucket, type[Answers]], minutes: int, words: str) -> None:
     bucket, handler = store
     handler.date = format_datetime(datetime.now(UTC) + timedelta(minutes=minutes), usegmt=True)
-    for code in ("RequestTimeTooSkewed", "AccessDenied"):  # some stores return no more than that
+    for code in ("RequestTimeTooSkewed", "AccessDenied"):  # some stores only say AccessDenied
         handler.responses = {"GET": (403, code, "")}
         assert error_of(bucket).startswith(f"the clock of this node is {words} the store's")
 
@@ -187,7 +187,7 @@ def test_an_https_url_for_a_store_without_tls_is_reported(tmp_path: Path) -> Non
         server.shutdown()
 
 
-def test_bucket_in_the_host_name(store: tuple[s3.Bucket, type[Answers]], tmp_path: Path) -> None:
+def test_the_bucket_can_be_part_of_the_host_name(store: tuple[s3.Bucket, type[Answers]], tmp_path: Path) -> None:
     found, _ = store
     port = int(found.s3["endpoint"].rpartition(":")[2])
     by_host = bucket_at(tmp_path, port, bucket_lookup="dns", endpoint=f"https://invalid:{port}")
@@ -209,7 +209,7 @@ def test_signature_depends_on_time_body_and_region() -> None:
     assert KEYS[1] not in json.dumps(headers)
 
 
-def test_options_for_restic(tmp_path: Path) -> None:
+def test_restic_gets_the_options_and_credentials_of_the_bucket(tmp_path: Path) -> None:
     found = bucket_at(tmp_path, 1, region="eu-central-1")
     words = [
         "-o",
@@ -223,7 +223,7 @@ def test_options_for_restic(tmp_path: Path) -> None:
     assert found.environment == {"AWS_SHARED_CREDENTIALS_FILE": str(tmp_path / "access.ini")}
 
 
-def test_restic_does_not_start_without_the_store(
+def test_restic_does_not_start_if_the_store_is_unusable(
     store: tuple[s3.Bucket, type[Answers]], tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     found, handler = store

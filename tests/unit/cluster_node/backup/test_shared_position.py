@@ -1,4 +1,4 @@
-"""Positions of restored files that continue with the other nodes of their database."""
+"""The position from which a single restored node rejoins the other nodes of its database."""
 
 from types import SimpleNamespace
 from typing import Any
@@ -23,13 +23,13 @@ PRINTED = """#261128 19:29:28 server id 7  end_log_pos 2305 CRC32 0xe1bb24df 	GT
 """
 
 
-def test_last_transaction_with_a_seqno() -> None:
+def test_the_last_transaction_with_a_seqno_is_found() -> None:
     assert galera.last_numbered(PRINTED.splitlines(), 9) == ("9-7-11", 14)
     assert galera.last_numbered(PRINTED.splitlines(), 3) == ("3-3-1", 999)
     assert galera.last_numbered(PRINTED.splitlines()[4:5], 9) is None
 
 
-def test_id_of_a_transaction() -> None:
+def test_the_xid_encodes_the_group_the_seqno_and_the_gtid() -> None:
     """After this transaction, a server of 10.11 printed `Recovered position: e17933a0-...:18`."""
     assert galera.xid(GROUP, 18, "166240495-173650443-15") == (
         "X'5753524550586966e17933a0eb6111f188daabb6e70128161200000000000000efa0e8090bb2590a0f00000000000000','',1"
@@ -75,7 +75,7 @@ def test_replicas_can_use_every_position() -> None:
 def test_position_is_stored_and_checked(
     monkeypatch: pytest.MonkeyPatch, wanted: int, found: int, statements: int
 ) -> None:
-    """The backup is at position 12. The cases: binary logs up to 31, no binary logs, and no stored position."""
+    """The backup is at position 12. The cases: binary logs up to 31, no binary logs, and a failure to store 31."""
     executed: list[str] = []
     answers = iter([(GROUP, 12), (GROUP, found)])
     monkeypatch.setattr(galera, "position", lambda _: next(answers))
@@ -120,7 +120,7 @@ def test_copy_of_an_earlier_history_is_refused() -> None:
 
 
 @pytest.mark.parametrize("found", [("other", 19), (GROUP, 18)])
-def test_first_position_of_a_new_group(monkeypatch: pytest.MonkeyPatch, found: tuple[str, int]) -> None:
+def test_a_new_group_starts_at_the_next_seqno(monkeypatch: pytest.MonkeyPatch, found: tuple[str, int]) -> None:
     """The new group's seqno is higher than that of the previous group."""
     executed: list[str] = []
     answers = iter([("old", 18), (GROUP, 19), ("old", 18), found])

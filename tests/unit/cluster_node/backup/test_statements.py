@@ -1,4 +1,4 @@
-"""Statements in the output of mariadb-binlog and mysqlbinlog, with the positions before them."""
+"""Parsing the output of mariadb-binlog and mysqlbinlog into statements, each with the position before it."""
 
 from cluster_node.backup import mariadb_statements, mysql_statements
 

@@ -1,4 +1,4 @@
-"""Files from a backup replace current ones, and an interruption loses neither."""
+"""Files from a backup replace the current files. An interruption loses neither version."""
 
 import os
 from collections.abc import Callable

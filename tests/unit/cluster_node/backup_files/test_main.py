@@ -1,4 +1,4 @@
-"""A copy of a Prometheus database is complete unless it was compacted during the copy."""
+"""A copy of a Prometheus database is complete unless Prometheus compacted the database during the copy."""
 
 import tarfile
 from collections.abc import Callable

@@ -63,7 +63,7 @@ def test_the_log_is_not_closed_without_changes(monkeypatch: pytest.MonkeyPatch) 
 def test_no_log_is_closed_while_commits_wait_for_a_replica(
     monkeypatch: pytest.MonkeyPatch, engine: str, name: str, clients: str, status: str, waits: bool
 ) -> None:
-    """Closing would wait, too, and block new replicas."""
+    """Closing the log would also wait for a replica, and would block new replicas meanwhile."""
     mysql = MySQL(f"{A}:1-9", "", {"b1": "", "b2": ""})
     server = connected(monkeypatch, MariaDB("1-1-99", LOGS) if engine == "mariadb" else mysql)
     server.status = {f"Rpl_semi_sync_{name}_clients": clients, f"Rpl_semi_sync_{name}_status": status}
@@ -125,7 +125,7 @@ def test_logs_of_mysql_begin_with_the_next_change(
     assert logs[-1][1] == f"{A}:1-90:92"
 
 
-def test_copied_node_of_mysql_has_gtids_in_no_log(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_gtids_that_a_mysql_node_got_by_cloning_cannot_be_fetched(monkeypatch: pytest.MonkeyPatch) -> None:
     connected(monkeypatch, MySQL(f"{A}:1-80", f"{A}:1-60", {"b1": "", "b2": f"{A}:61-80"}))
     assert binlogs.after(MYSQL, f"{A}:1-60") == [("b1", f"{A}:1-60"), ("b2", f"{A}:1-80")]
     assert binlogs.after(MYSQL, f"{A}:1-80") is None

@@ -89,7 +89,7 @@ def test_leftovers_are_removed_when_the_server_is_back(monkeypatch: pytest.Monke
 
 
 @pytest.mark.parametrize("prefix", ["xtrabackup_", "mariadb_backup_"], ids=["10.11", "11.8"])
-def test_description_of_a_copy_of_mariadb(monkeypatch: pytest.MonkeyPatch, tmp_path: Path, prefix: str) -> None:
+def test_a_mariadb_copy_has_lsn_and_position(monkeypatch: pytest.MonkeyPatch, tmp_path: Path, prefix: str) -> None:
     """Releases of mariabackup use different names for the same files."""
     (tmp_path / f"{prefix}checkpoints").write_text("from_lsn = 0\nto_lsn = 45552\n")
     (tmp_path / f"{prefix}info").write_text("binlog_pos = filename 'binlog.000002', position '342'\n")
@@ -100,8 +100,8 @@ def test_description_of_a_copy_of_mariadb(monkeypatch: pytest.MonkeyPatch, tmp_p
 
 
 @pytest.mark.parametrize(("engine", "function"), [("mariadb", "MD5({})"), ("mysql", "SHA2({}, 256)")])
-def test_statement_for_the_digest_of_a_table(engine: str, function: str) -> None:
-    """Each value is hashed as it is: HEX would round numbers, and double the size of texts."""
+def test_the_digest_of_a_table_hashes_each_value_separately(engine: str, function: str) -> None:
+    """Values are not converted with HEX first, because HEX would round numbers and double the size of texts."""
     sql = statement(ENGINES[engine], "shop", "or`ders", [("price", "decimal"), ("weight", "float")])
     price, weight = function.format("`price`"), function.format("`weight` + 0e0")
     row = function.format(f"CONCAT_WS('/', COALESCE({price}, 'NULL'), COALESCE({weight}, 'NULL'))")

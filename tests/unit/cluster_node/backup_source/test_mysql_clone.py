@@ -47,7 +47,7 @@ def test_copy_ends_before_the_disk_is_full(monkeypatch: pytest.MonkeyPatch) -> N
 def test_client_gets_data_while_the_copy_is_made(
     monkeypatch: pytest.MonkeyPatch, capfdbinary: pytest.CaptureFixture[bytes]
 ) -> None:
-    """The keep-alive data are empty files, which the last file of the tar replaces."""
+    """To keep the connection alive, empty tar entries are sent. The last file of the tar overwrites them."""
     monkeypatch.setattr(mysql_clone, "KEEPALIVE_SECONDS", 0.0)
     monkeypatch.setattr(mysql_clone.sys, "stdout", open(1, "w", closefd=False))  # noqa: SIM115
     work = Thread(target=Event().wait, args=(0.7,))

@@ -1,4 +1,4 @@
-"""Files that are replaced at once."""
+"""Files that are replaced atomically."""
 
 import os
 from pathlib import Path
@@ -6,7 +6,7 @@ from pathlib import Path
 from cluster_node.base.files import read_json, write_atomically
 
 
-def test_a_file_is_replaced_with_its_mode(tmp_path: Path) -> None:
+def test_the_mode_of_a_replaced_file_does_not_depend_on_the_umask(tmp_path: Path) -> None:
     path = tmp_path / "state.json"
     path.write_text("old")
     umask = os.umask(0o077)

@@ -1,4 +1,4 @@
-"""The times at which delayed packets continue."""
+"""The times at which delayed packets are released."""
 
 import pytest
 
@@ -13,7 +13,7 @@ def test_a_packet_waits_for_the_delay() -> None:
     assert (schedule.pop_due(110), schedule.seconds_to_next(110)) == (1, None)
 
 
-def test_late_packets_continue_with_one_verdict() -> None:
+def test_overdue_packets_are_released_with_one_verdict() -> None:
     schedule = Schedule(10)
     for packet, now in ((2**32 - 1, 100), (3, 101), (9, 108)):  # IDs have 32 bits, and start again at 0
         schedule.add(packet, now)
@@ -23,7 +23,7 @@ def test_late_packets_continue_with_one_verdict() -> None:
 
 
 class Simulation:
-    """A clock, and a queue at which packets arrive at given times. It raises EOFError when all have left."""
+    """A clock, and a queue at which packets arrive at given times. Raises EOFError once all packets have left."""
 
     def __init__(self, arrivals: list[float]) -> None:
         self.arrivals, self.now, self.seen = arrivals, 0.0, 0

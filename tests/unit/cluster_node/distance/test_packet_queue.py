@@ -28,6 +28,6 @@ def test_the_id_is_found_after_other_attributes() -> None:
     assert packet_id(bytes.fromhex(notice)) == 258
 
 
-def test_an_error_announces_no_packet() -> None:
+def test_an_error_message_has_no_packet_id() -> None:
     """The kernel answers a verdict with ENOENT if it has dropped the packets in the meantime."""
     assert packet_id(bytes.fromhex("14000000 0200 0000 00000000 00000000 feffffff")) is None

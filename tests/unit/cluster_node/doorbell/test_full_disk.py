@@ -20,7 +20,7 @@ def done(monkeypatch: pytest.MonkeyPatch) -> list[list[str]]:
 
 
 def messages(monkeypatch: pytest.MonkeyPatch, mark: Path, free: int, seen: list[Progress]) -> list[str]:
-    """Return the messages about a server with this progress, checked once a second."""
+    """Check a server once a second, and return the messages. `seen` is the server's progress at each check."""
     server, stall, printed = full_disk.Server("mysql", lambda _: ("", 0)), full_disk.Stall(), []
     monkeypatch.setattr(full_disk, "free_bytes", lambda: free)
     for second, progress in enumerate(seen):

@@ -113,13 +113,13 @@ MEMBER = {
         ({"member_role": "SECONDARY", "super_read_only": "1"}, False, True),
         ({"super_read_only": "1"}, False, True),  # fenced, or elected and not ready
         ({"unreachable": "1"}, True, True),
-        ({"unreachable": "2"}, False, False),  # in the minority, which still reports ONLINE
+        ({"unreachable": "2"}, False, False),  # in the minority, but still ONLINE
         ({"members": "2", "unreachable": "1"}, False, False),
         ({"member_state": "RECOVERING"}, False, False),
         ({"member_state": "ERROR", "offline_mode": "1"}, False, False),
         ({"member_state": "OFFLINE", "member_role": "", "members": "1"}, False, False),
         ({"member_role": "SECONDARY", "super_read_only": "1", "lag_seconds": "10.5000"}, False, False),
-        ({"lag_seconds": "303.9000"}, True, True),  # from before its election
+        ({"lag_seconds": "303.9000"}, True, True),  # the lag dates from before its election
     ],
 )
 def test_a_member_of_a_mysql_group_accepts_reads_and_writes_with_a_majority(

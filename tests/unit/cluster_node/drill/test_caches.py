@@ -1,4 +1,4 @@
-"""The clients of a cache report lost keys at their end, and leave none."""
+"""When the clients of a cache stop, they report lost keys and delete all other keys that they wrote."""
 
 import time
 

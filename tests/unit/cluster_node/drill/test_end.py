@@ -1,4 +1,4 @@
-"""The end of a fault is reported if it fails, and can then run again."""
+"""If ending a fault fails, the failure is reported, and the step can be repeated."""
 
 import json
 import os
@@ -76,7 +76,7 @@ def test_a_mounted_file_is_found() -> None:
 
 
 def test_the_true_time_is_stored_before_the_clock_changes(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    """Otherwise, nothing would start the synchronisation again after a failure."""
+    """Without the stored time, nothing would restart time synchronisation after a failure."""
     stored = tmp_path / "true-time"
     monkeypatch.setattr(machine, "TRUE_TIME", str(stored))
     monkeypatch.setattr(machine, "refuse_container", lambda: None)
@@ -87,7 +87,7 @@ def test_the_true_time_is_stored_before_the_clock_changes(tmp_path: Path, monkey
     assert seen == [True]
 
 
-def test_the_next_fault_does_not_delete_a_failed_end(folder: Path, tmp_path: Path) -> None:
+def test_a_new_fault_is_refused_if_the_previous_one_failed_to_end(folder: Path, tmp_path: Path) -> None:
     """The program that starts a fault runs here with other paths, and without systemd."""
     programs = tmp_path / "bin"
     programs.mkdir()

@@ -20,7 +20,7 @@ def test_a_node_without_network_accepts_logins() -> None:
     assert text.count("  drop") == 2
 
 
-def test_one_direction_and_one_port() -> None:
+def test_a_fault_can_be_limited_to_one_direction_or_one_port() -> None:
     one = "\n".join(rules({**KNOWN, "hooks": ["input"], "from": ["10.0.0.1", "fd00::1"]}, "drop"))
     assert "ip saddr 10.0.0.1 drop" in one
     assert "ip6 saddr fd00::1 drop" in one

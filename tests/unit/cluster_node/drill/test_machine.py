@@ -1,4 +1,4 @@
-"""Faults of a whole machine are refused in a container, where they would hit the machine that runs it."""
+"""Faults of a whole machine are refused in a container, because they would affect the container's host."""
 
 import os
 import subprocess

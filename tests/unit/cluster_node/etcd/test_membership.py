@@ -1,4 +1,4 @@
-"""etcd members: a node without data replaces another member, or its own lost one."""
+"""etcd members: a node without data replaces a former member, or its own membership from before a data loss."""
 
 from typing import Any
 

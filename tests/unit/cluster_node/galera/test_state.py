@@ -37,7 +37,7 @@ def position(monkeypatch: pytest.MonkeyPatch, folder: Path, saved: str, output: 
 
 
 def test_an_unknown_position_is_an_error(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
-    """As a number, it would be lower than all others, and an older node would start the group."""
+    """If it counted as -1, it would be the lowest position, and a node with older data would start the group."""
     for saved in (f"uuid: {GROUP}\nseqno: -1\n", ""):  # after a crash; after a crash on a full disk
         with pytest.raises(SystemExit, match="last transaction.*aria control file"):
             position(monkeypatch, tmp_path, saved, "[ERROR] Can't lock aria control file\n[ERROR] Aborting\n")
@@ -46,6 +46,6 @@ def test_an_unknown_position_is_an_error(monkeypatch: pytest.MonkeyPatch, tmp_pa
 
 
 def test_an_interrupted_copy_counts_as_the_oldest_data(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
-    """Its server cannot read the data, but must not keep the others from starting the group."""
+    """The server cannot read a partial copy. That must not keep the other nodes from starting the group."""
     (tmp_path / "sst_in_progress").touch()
     assert position(monkeypatch, tmp_path, f"uuid: {GROUP}\nseqno: -1\n", "[ERROR] Aborting") == (GROUP, -1)

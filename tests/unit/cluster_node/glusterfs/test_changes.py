@@ -55,7 +55,7 @@ def test_one_copy_moves_at_a_time() -> None:
 
 
 def test_a_node_is_allowed_to_connect_before_it_gets_a_copy() -> None:
-    """GlusterFS mounts the share there, and would end the move half-way."""
+    """GlusterFS mounts the share on the new node during the move. Without access, the move would stop half-way."""
     found = commands(share(A, B, D), Volume(True, share(A, B, C).bricks, {}))
     assert [text.split()[1] for text in found] == ["set", "replace-brick"]
 

@@ -1,4 +1,4 @@
-"""The directories of copies."""
+"""The directories that hold the copies (bricks) of shares."""
 
 from pathlib import Path
 

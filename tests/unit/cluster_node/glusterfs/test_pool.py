@@ -22,7 +22,7 @@ def folder(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> Path:
 
 
 def answer(monkeypatch: pytest.MonkeyPatch, text: str) -> None:
-    """Let one other node answer with this list."""
+    """Make node B the only reachable peer, and make it return `text` as its list of the pool."""
     monkeypatch.setattr(pool, "answers", lambda address: address == B)
     monkeypatch.setattr(pool, "output", lambda *words, **_: text if f"--remote-host={B}" in words else "")
 

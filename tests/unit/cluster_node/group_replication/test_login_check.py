@@ -1,4 +1,4 @@
-"""A server that accepts connections but no login is killed after a while."""
+"""A server that accepts connections but completes no login is killed after a while."""
 
 import socket
 import threading
@@ -21,7 +21,7 @@ def test_only_a_series_of_failed_logins_counts() -> None:
     assert login.is_overdue(41.0)
 
 
-def test_a_server_that_hangs_sends_no_greeting(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_greeting_is_detected_only_if_one_is_sent(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(connection, "SOCKET", str(tmp_path / "socket"))
     assert not connection.sends_greeting()
     with socket.socket(socket.AF_UNIX) as server:

@@ -46,7 +46,7 @@ class Server:
 
 
 def run(monkeypatch: pytest.MonkeyPatch, server: Server, others: str, commits: StuckCommits) -> str:
-    """Check a server once. `others` is why no other member is in a working group, or "" if one is."""
+    """Check a server once. `others` is "" if a working group exists, or else the reason why none was found."""
     for module in (main, membership):
         monkeypatch.setattr(module, "connect", lambda *_: server)
         monkeypatch.setattr(module, "find_group", lambda *_: others)

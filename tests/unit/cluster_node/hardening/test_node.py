@@ -22,7 +22,7 @@ def test_other_settings_of_login_defs_are_kept() -> None:
     )
 
 
-def test_login_defs_is_merged_once() -> None:
+def test_merging_login_defs_again_changes_nothing() -> None:
     once = node.merged_login_defs("UMASK 022\n", {"UMASK": "027", "HOME_MODE": "0750"})
     assert node.merged_login_defs(once, {"UMASK": "027", "HOME_MODE": "0750"}) == once
 
@@ -37,7 +37,7 @@ def test_su_is_permitted_for_root_and_administrators(text: str) -> None:
     )
 
 
-def test_su_is_merged_once() -> None:
+def test_merging_su_again_changes_nothing() -> None:
     once = node.merged_su(SU)
     assert node.merged_su(once) == once
 

@@ -9,7 +9,7 @@ from cluster_node.hardening.restart_outdated import NEVER_RESTARTED, REPLACED
     ("path", "is_replaced"),
     [
         ("/usr/lib/x86_64-linux-gnu/libssl.so.3 (deleted)", True),
-        ("/usr/bin/redis-check-rdb (deleted)", True),  # the program of redis-server, which has a unit of ours
+        ("/usr/bin/redis-check-rdb (deleted)", True),  # the binary behind redis-server, which a cluster unit runs
         ("/usr/bin/redis-check-rdb", False),
         ("/tmp/#1234 (deleted)", False),
     ],
@@ -26,7 +26,7 @@ def test_replaced_files_are_found_in_the_memory_map(path: str, is_replaced: bool
         ("systemd-networkd.service", False),
         ("NetworkManager.service", False),
         ("wg-quick@wg0.service", False),
-        ("docker.service", False),  # stops containers without a restart policy for good
+        ("docker.service", False),  # containers that have no restart policy would stay stopped
         ("containerd.service", False),
         ("dbus.service", False),
         ("nginx.service", True),

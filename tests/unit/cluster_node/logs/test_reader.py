@@ -14,7 +14,7 @@ from cluster_node.logs import reader
 
 @pytest.fixture
 def stored(tmp_path: Path) -> dict[str, Path]:
-    """Return stored files: rotated, compressed, with a duplicate, and one with security records."""
+    """Return log directories with four files: current (with a duplicate line), rotated, compressed, security."""
     folders = {"logs": tmp_path / "logs", "security": tmp_path / "security"}
     (folders["logs"] / "web1").mkdir(parents=True)
     folders["security"].mkdir()

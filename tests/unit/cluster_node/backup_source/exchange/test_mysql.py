@@ -107,7 +107,7 @@ def test_settings_of_the_copied_server_are_removed_once(
     assert "member_action" not in log
     expect_position(monkeypatch)
     server.statements.clear()
-    server.exact = False  # it replicates now, and has more
+    server.exact = False  # the server now replicates, so it is past the restored position
     server.prepare_to_join()
     assert "REPLICA" not in server.log()
 

@@ -1,4 +1,4 @@
-"""Data of a node is replaced and returned. An interruption loses none of it, in a mount point or not."""
+"""A node's data is replaced, and then put back. An interruption loses no data, even on a mount point."""
 
 import io
 import json
@@ -78,7 +78,7 @@ def files(folder: Path, node: Steps) -> dict[str, str]:
 
 
 def kill_after(renames: int) -> Callable[[str, str], None]:
-    """Return a function that renames files, and is killed after this number of them."""
+    """Return a replacement for `os.rename` that raises KilledError after `renames` calls."""
     left, rename = [renames], os.rename
 
     def limited(source: str, target: str) -> None:
@@ -126,7 +126,7 @@ def test_without_a_copy_the_data_directory_is_empty(node: Steps) -> None:
 
 
 def test_node_without_data_gets_the_copy(node: Steps) -> None:
-    """Returning to the previous data then means no data."""
+    """Undoing the restore then leaves the node without data again."""
     if node.data.mounted:
         for path in Path(node.data.path).iterdir():
             if path.name not in node.engine.fixed:
@@ -156,7 +156,7 @@ def test_position_of_a_copy_is_stored(
     receive(node)
     monkeypatch.setattr(steps.sys, "stdin", io.StringIO(text))
     node.write_position()
-    if engine == "mysql":  # the data has its position
+    if engine == "mysql":  # MySQL stores the position in the data itself
         assert aside(node, "incoming") == NEW
         return
     node.put()
