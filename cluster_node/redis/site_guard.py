@@ -48,8 +48,10 @@ class Guard:
             self.confirmed_at = now
         if clock() - self.confirmed_at < LEASE_SECONDS:
             self.allow_writes(server, is_primary=primary == settings.address)
-        elif change(server, MIN_REPLICAS, TOO_MANY) and not self.kept:
+            return
+        if change(server, MIN_REPLICAS, TOO_MANY):
             print("takes no writes: no majority of the Sentinels confirms this primary", flush=True)
+        if not self.kept:  # also if an earlier attempt failed
             save(server)
             self.kept = keep_data(settings)
 
