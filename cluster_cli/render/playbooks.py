@@ -53,7 +53,7 @@ def misplaced_playbooks(topology: Topology) -> Iterator[Problem]:
     for name, playbook in topology.playbooks.items():
         at = ("playbooks", name)
         if name in TAKEN:
-            yield Problem(at, f"the cluster has a stage or role {name}", "choose another name")
+            yield Problem(at, f"the cluster already has a stage or role named {name}", "choose another name")
         if playbook.before and playbook.after:
             yield Problem((*at, "after"), "`before` is set, too", "remove one of them")
         for field in ("before", "after"):

@@ -13,7 +13,7 @@
     config: /etc/mysql/mysql.conf.d/zz-cluster.cnf
     drill: "{{ lookup('ansible.builtin.env', 'CLUSTER_DRILL') == '1' }}" # set by `make drill-roles`
   tasks:
-    - name: Repair a replica with an invalid configuration, and restore one without data
+    - name: Repair a replica with an invalid configuration, and restore one that lost its data
       ansible.builtin.include_tasks: ../shared/tasks/repair.yml
       vars:
         drift_break: >-
@@ -22,7 +22,7 @@
           db3) systemctl stop mysql; find /var/lib/mysql -mindepth 1 -delete;;
           esac
 
-    - name: Restore replicas without data from the primary while its commits wait
+    - name: Restore replicas that lost their data while the primary's commits wait for a replica
       when: drill
       ansible.builtin.include_tasks: ../shared/tasks/repair.yml
       vars:
@@ -53,7 +53,7 @@
           ! mysql -BNe 'SHOW GRANTS FOR cluster_replication' | grep -w DROP &&
           python3 /usr/local/lib/cluster/replication healthy
 
-    - name: Check that a delayed replica receives at once and applies on request
+    - name: Check that a delayed replica receives a change at once and applies it on request
       when: drill
       ansible.builtin.include_tasks: ../shared/tasks/late.yml
 

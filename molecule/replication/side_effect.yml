@@ -13,7 +13,7 @@
     config: /etc/mysql/mariadb.conf.d/90-cluster.cnf
     drill: "{{ lookup('ansible.builtin.env', 'CLUSTER_DRILL') == '1' }}" # set by `make drill-roles`
   tasks:
-    - name: Repair a replica with an invalid configuration, and restore one without data
+    - name: Repair a replica with an invalid configuration, and restore one that lost its data
       ansible.builtin.include_tasks: ../shared/tasks/repair.yml
       vars:
         drift_break: >-
@@ -22,7 +22,7 @@
           db3) systemctl stop mariadb; rm -rf /var/lib/mysql/*;;
           esac
 
-    - name: Restore replicas without data from the primary while its commits wait
+    - name: Restore replicas that lost their data while the primary's commits wait for a replica
       when: drill
       ansible.builtin.include_tasks: ../shared/tasks/repair.yml
       vars:
@@ -56,7 +56,7 @@
           test "$(mariadb -BNe "SELECT @@GLOBAL.time_zone, CONVERT_TZ('2026-07-01 12:00', 'UTC', 'Europe/Athens')")" =
           "$(printf 'Europe/Athens\t2026-07-01 15:00:00')"
 
-    - name: Check that a delayed replica receives at once and applies on request
+    - name: Check that a delayed replica receives a change at once and applies it on request
       when: drill
       ansible.builtin.include_tasks: ../shared/tasks/late.yml
 

@@ -228,7 +228,7 @@ def test_with_an_offline_root_renewals_work_but_new_domains_are_refused(tls: Sta
     )
     refused = up(tls)
     assert refused.code == 1
-    assert "it may not certify new.example.org" in refused.err
+    assert "it is not allowed to certify new.example.org" in refused.err
     assert "cluster certs bring-online" in refused.err
     assert cluster("certs", "bring-online", *words).code == 0
     assert up(tls).code == 0

@@ -45,7 +45,7 @@ def wait_until_working(run: Run, node: str, seconds: float = SECONDS) -> None:
         if files < least:
             least, deadline = files, time.monotonic() + seconds
         if time.monotonic() > deadline:
-            what = f"{node} does not work for all its services after {seconds:g} s"
+            what = f"{node} still has services that do not work after {seconds:g} s"
             raise ClusterError(what, why="; ".join(missing), hint="see: cluster status")
         run.emit(Step(WAIT, missing[0] + (f" ({files} files left)" if files else ""), node))
         time.sleep(PERIOD)

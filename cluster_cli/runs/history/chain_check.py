@@ -100,7 +100,7 @@ def missing_heads(lines: list[bytes], node_heads: Mapping[str, Iterable[Head]]) 
             if head.n > len(lines):
                 yield Fault(0, "", f"{node} has record {head.n}, but the history ends with {len(lines)}")
             elif chain.digest(lines[head.n - 1]) != head.digest:
-                yield Fault(head.n, "", f"{node} has another record {head.n}")
+                yield Fault(head.n, "", f"{node} has a different version of record {head.n}")
 
 
 def unfinished(records: list[Line]) -> tuple[str, ...]:

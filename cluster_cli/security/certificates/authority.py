@@ -207,7 +207,7 @@ def why_unusable(issuing: Authority, root: x509.Certificate | None, scope: Scope
     if now >= issuing.certificate.not_valid_after_utc:
         return "it has expired"
     if missing := not_permitted(issuing.certificate, scope):
-        return f"it may not certify {', '.join(missing)}"
+        return f"it is not allowed to certify {', '.join(missing)}"
     return ""
 
 

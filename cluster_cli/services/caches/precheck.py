@@ -33,7 +33,7 @@ def refuse_other_data(name: str, cache: Cache, answers: Answers) -> None:
         other = answers[node]["cache"] if node in answers else ""
         if other and other != name:
             raise ClusterError(
-                f"{node} runs cache {other}, and would begin cache {name} without its data",
+                f"{node} runs cache {other}, and would start cache {name} without its data",
                 where=f"caches.{name}",
                 hint=f"{UNCHANGED}; keep the name {other}, or first run `cluster up` without cache {name}",
             )

@@ -28,7 +28,7 @@ def each_site_can_work_alone(topology: Topology) -> Iterator[Problem]:
             what = f"the nodes of the cache must be at exactly two sites, one of them {second}"
             yield Problem((*path, "site"), what, "set `site` for each of them under `nodes`")
         elif topology.nodes[cache.nodes[0]].site == second:
-            what = f"the first node is the first primary, but {cache.nodes[0]} is at the second site"
+            what = f"the first node starts as the primary, but {cache.nodes[0]} is at the second site"
             yield Problem(("caches", name, "nodes"), what, "list the nodes of the first site first")
         else:
             yield from (problem for site in sites for problem in problems_of_site(topology, name, site))

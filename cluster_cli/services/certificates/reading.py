@@ -144,7 +144,7 @@ def public_of(private: str, where: str = "") -> str:
         key = load_pem_private_key(private.encode(), password=None)
     except (ValueError, TypeError):
         raise ClusterError(
-            "this is not a private key in PEM form without a passphrase",
+            "this is not a private key in PEM form, or it has a passphrase",
             where=where,
             hint="to convert it: openssl pkey -in FILE -out NEW_FILE; ansible-vault can encrypt the new file",
         ) from None

@@ -98,7 +98,7 @@ def unsupported(topology: Topology, backend: Backend) -> Iterator[tuple[FieldPat
     for name, server in backend.servers.items():
         address = server.address or ""
         if address and not is_address(address) and address not in names_in_hosts(topology):
-            what = f"does not start while DNS does not know {address}, and does not follow its changes"
+            what = f"does not start if DNS cannot resolve {address}, and does not follow DNS changes"
             yield ("servers", name, "address"), what, "use its IP address"
 
 

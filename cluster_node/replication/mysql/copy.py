@@ -158,7 +158,7 @@ def watch(connection: int, errors: list[str]) -> None:
         free = shutil.disk_usage(paths.DATA).free
         if expected - received > free and not errors:
             errors.append(
-                f"there is no room: {expected - received >> 20} MB are missing, {free >> 20} MB are free"
+                f"there is no room: {expected - received >> 20} MB are still to be copied, {free >> 20} MB are free"
             )
             server.execute(f"KILL {connection}")
     except pymysql.MySQLError:

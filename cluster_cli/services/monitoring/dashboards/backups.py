@@ -72,7 +72,7 @@ BACKUPS = Dashboard(
                 Panel(
                     "Read from nodes",
                     query("cluster_backup_bytes", NAMED),
-                    "Data that the last backup read from a node, or the last restore test from the repository.",
+                    "Data read by the last backup (from a node) or the last restore test (from the repository).",
                     unit="bytes",
                 ),
                 Panel(

@@ -72,7 +72,7 @@ BALANCERS = Dashboard(
                         ' or max by (instance, proxy, server) (haproxy_server_status{state="UP"})))',
                         "{{proxy}}",
                     ),
-                    "Lowest number that any load balancer reaches. With 0, clients get errors.",
+                    "Reachable servers, as the minimum over all load balancers. With 0, clients get errors.",
                 ),
             ),
         ),

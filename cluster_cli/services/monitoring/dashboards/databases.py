@@ -108,7 +108,7 @@ DATABASES = Dashboard(
                 Panel(
                     "Failed logins",
                     query(rate("aborted_connects"), "{{database}} {{instance}}"),
-                    "Per second: a wrong password, an aborted handshake, or no free connection.",
+                    "Failed logins per second: a wrong password, an aborted handshake, or no free connection.",
                     unit="cps",
                 ),
             ),

@@ -27,7 +27,7 @@ GALERA = Dashboard(
                 Panel(
                     "Members",
                     query(now("wsrep_cluster_size"), "{{database}} {{instance}}"),
-                    "Number of members that each node sees, with the arbiter.",
+                    "Number of members that each node sees, including the arbiter.",
                 ),
                 Panel(
                     "Node state",
@@ -61,7 +61,7 @@ GALERA = Dashboard(
                 Panel(
                     "Send queue",
                     query(now("wsrep_local_send_queue"), "{{database}} {{instance}}"),
-                    "Own write sets that are not sent yet. They indicate a slow network.",
+                    "Local write sets that are not sent yet. A long queue indicates a slow network.",
                 ),
                 Panel(
                     "Replication traffic",
@@ -78,7 +78,7 @@ GALERA = Dashboard(
                         Query(rate("wsrep_local_cert_failures"), "{{database}} {{instance}} refused"),
                         Query(rate("wsrep_local_bf_aborts"), "{{database}} {{instance}} aborted"),
                     ),
-                    "Per second: transactions that conflict with those of other nodes. Clients get an error.",
+                    "Transactions per second that conflict with those of other nodes. Clients get an error.",
                     unit="ops",
                 ),
                 Panel(

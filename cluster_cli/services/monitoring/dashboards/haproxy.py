@@ -23,7 +23,7 @@ HAPROXY = Dashboard(
                 Panel(
                     "Requests",
                     query(rate("backend_http_requests_total"), "{{proxy}}"),
-                    "Requests per second by backend, with the probes of monitoring nodes.",
+                    "Requests per second by backend, including the probes of monitoring nodes.",
                     unit="reqps",
                 ),
                 Panel(

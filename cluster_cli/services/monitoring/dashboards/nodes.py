@@ -37,7 +37,7 @@ NODES = Dashboard(
                 Panel(
                     "Load",
                     query(f"node_load1{OF}", "{{instance}}"),
-                    "Running and waiting processes, mean of a minute.",
+                    "Running and waiting processes, averaged over one minute.",
                 ),
                 Panel(
                     "Pressure",

@@ -77,7 +77,7 @@ WATCHERS = Dashboard(
                             "{{instance}} failed",
                         ),
                     ),
-                    "Alerts per second, and failed ones.",
+                    "Alerts sent per second, and errors in sending them.",
                     unit="cps",
                 ),
                 Panel(

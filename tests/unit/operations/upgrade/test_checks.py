@@ -27,7 +27,7 @@ def test_the_time_limit_begins_again_while_files_are_copied(monkeypatch: pytest.
     monkeypatch.setattr(checks, "waiting_for", lambda *_: ["the copies of share files are not yet the same"])
     workspace = SimpleNamespace(topology=SHARES, inventory=None)
     run: Any = SimpleNamespace(workspace=workspace, emit=lambda event: messages.append(event.text))
-    with pytest.raises(ClusterError, match="web1 does not work for all its services"):
+    with pytest.raises(ClusterError, match="web1 still has services that do not work"):
         checks.wait_until_working(cast(Run, run), "web1", seconds=25)
     assert [text.partition("(")[2] for text in messages] == [
         "3 files left)",

@@ -144,7 +144,7 @@ def test_nodes_reveal_a_rewritten_history(state: Path) -> None:
     assert check(state).fault is None, "the file alone cannot tell"
     fault = check(state, node_heads).fault
     assert fault
-    assert fault.why == "web1 has another record 10"
+    assert fault.why == "web1 has a different version of record 10"
 
 
 def test_heads_of_other_histories_do_not_count(state: Path) -> None:

@@ -108,7 +108,7 @@ def test_the_root_can_be_replaced_two_years_before_it_expires(
 
 @pytest.mark.usefixtures("root_file")
 @pytest.mark.parametrize(
-    ("scope", "days", "why"), [(WIDER, 0, "it may not certify lb1"), (SCOPE, 731, "it has expired")]
+    ("scope", "days", "why"), [(WIDER, 0, "it is not allowed to certify lb1"), (SCOPE, 731, "it has expired")]
 )
 def test_the_error_says_why_the_offline_key_is_needed(
     authority: TlsAuthority, scope: Scope, days: int, why: str

@@ -62,7 +62,7 @@ def test_refused_changes(nodes: str, running: str, text: str) -> None:
 
 
 def test_renaming_a_cache_is_refused_because_it_would_lose_its_data() -> None:
-    with pytest.raises(ClusterError, match="c1 runs cache old, and would begin cache sessions without its data"):
+    with pytest.raises(ClusterError, match="c1 runs cache old, and would start cache sessions without its data"):
         check("c1, c2, c3", "c1 c2 c3", cache="old")
 
 

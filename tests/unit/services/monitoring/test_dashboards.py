@@ -4,6 +4,7 @@ import json
 import re
 from collections.abc import Iterator
 from importlib import import_module
+from collections import Counter
 from pathlib import Path
 from typing import Any
 
@@ -115,11 +116,7 @@ def overlapping(places: list[dict[str, int]]) -> list[tuple[Any, ...]]:
         for x in range(place["x"], place["x"] + place["w"])
         for y in range(place["y"], place["y"] + place["h"])
     ]
-    return (
-        [cell for cell in cells if cells.count(cell) > 1 or cell[0] >= WIDTH]
-        if len(set(cells)) < len(cells)
-        else []
-    )
+    return [cell for cell, count in Counter(cells).items() if count > 1 or cell[0] >= WIDTH]
 
 
 @pytest.mark.parametrize("dashboard", DASHBOARDS, ids=lambda each: each.name)
