@@ -19,7 +19,7 @@ EMPTY, HOLDS, VOTES = NodeState(), NodeState(holds=True), NodeState(holds=True, 
         ([HOLDS, EMPTY, EMPTY], False),  # never a new cluster beside existing data
     ],
 )
-def test_existing_data_decides(states: list[NodeState], expected: bool) -> None:
+def test_a_cluster_is_new_only_if_no_node_has_data(states: list[NodeState], expected: bool) -> None:
     assert is_new(dict(zip(MEMBERS, states, strict=True)), MEMBERS) is expected
 
 

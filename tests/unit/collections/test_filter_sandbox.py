@@ -1,4 +1,4 @@
-"""The common restrictions of systemd units. A changed line restarts most services at an upgrade."""
+"""The common restrictions of systemd units. If their text changes, the next upgrade restarts most services."""
 
 from cluster_cli.collections.ansible_collections.cluster.core.plugins.filter.sandbox import sandbox
 
@@ -25,7 +25,7 @@ def test_the_text_stays_the_same() -> None:
     assert sandbox("AF_INET AF_UNIX") == ALL
 
 
-def test_a_unit_names_its_exceptions() -> None:
+def test_a_unit_can_adjust_single_restrictions() -> None:
     hidden = "ProtectHostname=yes\nProtectProc=invisible\nProcSubset=pid\n"
     expected = ALL.replace("RemoveIPC=yes\n", "").replace("@system-service", "@system-service chroot")
     found = sandbox("AF_INET AF_UNIX", ["RemoveIPC"], "chroot", hide_processes=True)

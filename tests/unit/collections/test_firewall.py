@@ -1,4 +1,4 @@
-"""Firewall rules: the access of the control machine, and failures while they are made permanent or removed."""
+"""Firewall rules: access for the control machine, and failures while rules are persisted or removed."""
 
 from pathlib import Path
 from types import SimpleNamespace
@@ -40,7 +40,9 @@ class Module:
         ("fe80::7 50000 fe80::11 22", [rule(sources=["0.0.0.0/0"])], False),
     ],
 )
-def test_the_rules_accept_the_caller(caller: str, rules: list[dict[str, Any]], inside: bool) -> None:
+def test_the_caller_is_accepted_only_if_a_rule_matches_or_it_is_local(
+    caller: str, rules: list[dict[str, Any]], inside: bool
+) -> None:
     assert firewall.accepts(rules, caller) is inside
 
 
@@ -95,7 +97,7 @@ class Node:
 
 @pytest.fixture
 def files(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> Path:
-    """Keep the files of the firewall in a directory of the test."""
+    """Keep the files of the firewall in the test's temporary directory."""
     for name in ("RULES", "UNIT", "DROP_IN", "BOOT_LINK"):
         monkeypatch.setattr(firewall, name, str(tmp_path / name))
     monkeypatch.setattr(firewall.firewall_rollback, "TOKEN", str(tmp_path / "token"))
@@ -112,7 +114,7 @@ def test_rules_on_disk_are_restored_if_the_unit_does_not_start(files: Path) -> N
     assert (files / "RULES").read_text() == "old"
 
 
-def test_files_are_removed_without_nft(files: Path) -> None:
+def test_files_are_removed_even_if_nft_is_not_installed(files: Path) -> None:
     node = Node(nft=False, state="absent")
     assert firewall.needed_action(node) == ("none", [])
     (files / "UNIT").write_text("unit")

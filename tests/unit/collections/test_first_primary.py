@@ -16,15 +16,15 @@ def test_new_nodes_follow_the_current_primary() -> None:
     assert first_primary(states, SERVERS) == "10.0.0.13"
 
 
-def test_any_of_several_new_nodes_can_begin() -> None:
+def test_any_node_can_be_the_first_primary_if_all_are_new() -> None:
     assert first_primary(dict.fromkeys(SERVERS, NEW), SERVERS) in SERVERS.values()
 
 
-def test_a_node_with_data_begins() -> None:
+def test_a_node_with_data_becomes_the_first_primary() -> None:
     states = {"c1": NEW, "c2": {"primary": "", "used": True}}
     assert first_primary(states, SERVERS) == SERVERS["c2"]
 
 
-def test_a_missing_node_may_have_the_data() -> None:
+def test_no_primary_is_chosen_while_a_missing_node_could_have_the_data() -> None:
     with pytest.raises(UnknownPrimaryError, match="c3 did not take part in this run"):
         first_primary({"c1": NEW, "c2": NEW}, SERVERS)

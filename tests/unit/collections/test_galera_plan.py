@@ -1,4 +1,4 @@
-"""The node that starts a Galera group. All nodes must answer, and none may have more writes."""
+"""The node that starts a Galera group. All nodes must answer, and the most advanced one is chosen."""
 
 from hypothesis import given
 from hypothesis import strategies as st
@@ -24,7 +24,7 @@ def test_a_new_group_starts_on_the_first_node() -> None:
     assert plan(dict.fromkeys(MEMBERS, NEW), MEMBERS) == Plan(first="db1")
 
 
-def test_no_node_starts_a_group_that_runs() -> None:
+def test_a_running_group_is_not_started_again() -> None:
     alive = NodeState(running=True, status="Primary", group=GROUP)
     assert plan({"db2": alive, "db3": stopped(9)}, MEMBERS) == Plan()
 
@@ -71,7 +71,7 @@ RUNNING = NodeState(running=True, status="Primary", group=GROUP)
 
 
 def test_a_group_starts_on_the_node_with_existing_databases() -> None:
-    """Its position in the list does not matter."""
+    """The node's position in the list of members does not matter."""
     looks = {"db1": NEW, "db2": IN_USE, "db3": NEW}
     assert [conflict(name, looks) for name in looks] == ["", "", ""]
     assert plan(looks, MEMBERS) == Plan(first="db2")
@@ -91,7 +91,7 @@ def test_a_node_with_its_own_databases_does_not_join() -> None:
 
 
 def test_data_of_an_old_group_is_set_aside() -> None:
-    """A node that only lacks writes keeps its data."""
+    """In contrast, a node that is merely behind keeps its data."""
     lost = NodeState(running=False, data="the data of a database", joined=True)
     late = NodeState(running=False, group=GROUP, seqno=3, data="the data of a database", joined=True)
     looks = {"db1": RUNNING, "db2": lost, "db3": late}

@@ -40,7 +40,7 @@ def test_mysql_grant_all_is_kept_for_an_owner_and_revoked_for_a_reader() -> None
     assert statements[-2:] == [f"REVOKE ALL PRIVILEGES ON `tenant\\_1`.* FROM {ACCOUNT}", WANTED]
 
 
-def test_an_account_with_a_role_loses_everything_first() -> None:
+def test_all_privileges_are_revoked_first_if_the_account_has_a_role() -> None:
     statements = list(
         privilege_statements(ACCOUNT, [USAGE, f"GRANT `admins` TO {ACCOUNT}", WANTED], wanted_privileges(READER))
     )

@@ -28,7 +28,7 @@ def test_a_new_group_starts_on_the_first_node() -> None:
     assert plan(dict.fromkeys(MEMBERS, NEW), MEMBERS) == Plan(first="db1")
 
 
-def test_no_node_starts_a_group_that_runs() -> None:
+def test_a_running_group_is_not_started_again() -> None:
     assert plan({"db2": NodeState("ONLINE", live=True, has=f"{GROUP}:1-9"), "db3": up_to(12)}, MEMBERS) == Plan()
 
 
@@ -40,8 +40,8 @@ def test_a_new_node_does_not_prevent_the_start() -> None:
     assert plan({"db1": NEW, "db2": up_to(3), "db3": up_to(1)}, MEMBERS).first == "db2"
 
 
-def test_existing_databases_start_the_group_only_if_no_other_node_has_data() -> None:
-    """Rows that were written without GTIDs show no difference between two nodes."""
+def test_a_node_with_existing_databases_starts_the_group_only_if_no_other_node_has_data() -> None:
+    """Existing databases were written without GTIDs, so the data of two nodes cannot be compared."""
     foreign = NodeState("OFFLINE", foreign=True)
     assert plan({"db1": NEW, "db2": foreign, "db3": NEW}, MEMBERS).first == "db2"
     assert "db2 and db3 have databases" in plan({"db1": NEW, "db2": foreign, "db3": foreign}, MEMBERS).refused

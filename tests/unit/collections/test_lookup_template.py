@@ -1,4 +1,4 @@
-"""The lookup `template` returns the same text as that of Ansible."""
+"""The lookup `template` returns the same text as Ansible's own template lookup."""
 
 import json
 import os

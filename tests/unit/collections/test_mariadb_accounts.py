@@ -75,7 +75,7 @@ def test_two_passwords_are_valid_during_a_rotation() -> None:
     assert found[0].count("mysql_native_password") == 2
 
 
-def test_the_replication_account_may_only_replicate() -> None:
+def test_the_replication_account_has_only_the_replication_privilege() -> None:
     follower = {**module.REPLICATION_ACCOUNT, "passwords": ["one"]}
     who, whole = "`cluster_replication`@`%`", ("cluster_replication", "%")
     new = statements_for(Server({"shop"}, DOORBELL), follower)
@@ -122,5 +122,5 @@ def test_a_correct_monitoring_account_is_not_changed() -> None:
     assert len(list(module.statements(ServerWithMonitoring("GRANT USAGE ON *.* TO x"), (), (), "prometheus"))) == 1
 
 
-def test_without_monitoring_there_is_no_such_account() -> None:
+def test_no_monitoring_account_is_created_if_monitoring_is_off() -> None:
     assert list(module.statements(Server({"shop"}, DOORBELL), (), ())) == []

@@ -59,7 +59,7 @@ def test_a_new_account_requires_tls() -> None:
     assert found[1] == f"{ALTER_USER} 'b\\\\c' RETAIN CURRENT PASSWORD"
 
 
-def test_a_query_without_a_client_has_no_result() -> None:
+def test_a_query_returns_none_if_the_mysql_client_is_not_installed() -> None:
     """`cluster plan` runs the module before MySQL is installed."""
 
     def run_command(words: list[str], **_: object) -> None:

@@ -1,4 +1,4 @@
-"""Connections that a node opened before it had a firewall are found, so that they can go on."""
+"""Connections that a node opened before it had a firewall are detected, so that the firewall keeps them open."""
 
 from ansible_collections.cluster.core.plugins.module_utils.open_connections import outgoing
 

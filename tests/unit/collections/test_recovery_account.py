@@ -7,7 +7,7 @@ from ansible_collections.cluster.core.plugins.module_utils.recovery_account impo
 
 
 class Server:
-    """A server without the account, which records the changes."""
+    """A server that records all changes. It does not have the account yet."""
 
     def __init__(self, read_only: str) -> None:
         self.read_only, self.changes = read_only, list[str]()
@@ -30,7 +30,9 @@ class Server:
         (True, "1", "CHANGE REPLICATION SOURCE"),  # the account comes from the primary
     ],
 )
-def test_only_the_primary_logs_the_account(is_member: bool, read_only: str, first: str) -> None:
+def test_only_the_primary_writes_the_account_to_the_binary_log(
+    is_member: bool, read_only: str, first: str
+) -> None:
     server = Server(read_only)
     module = SimpleNamespace(check_mode=False, params={"account": "nodes", "passwords": ["one"]})
     assert RecoveryAccount(module, server).ensure(is_member)

@@ -40,7 +40,7 @@ class Nodes:
     did: list[str] = field(default_factory=list)
 
     def run(self, **arguments: Any) -> dict[str, dict[str, Any]]:
-        """Return the result of each node; that of an unreachable node has only `unreachable`."""
+        """Return the result of each node. The result of an unreachable node has only the key `unreachable`."""
         with ThreadPoolExecutor(len(self.states)) as pool:
             return dict(
                 zip(self.states, pool.map(lambda node: self.result(node, arguments), self.states), strict=True)
@@ -91,7 +91,7 @@ def failed(results: Mapping[str, dict[str, Any]]) -> list[str]:
 def test_a_diverged_replica_does_not_stop_the_repair_of_others(tmp_path: Path) -> None:
     def succeed_later() -> dict[str, Any]:
         wait(lambda: any(tmp_path.glob("*.failed.db3")), 10)
-        wait(lambda: any(tmp_path.glob("*.failed.db2")), 0.5)  # it must not fail
+        wait(lambda: any(tmp_path.glob("*.failed.db2")), 0.5)  # db2 must not fail
         return succeed()
 
     nodes = Nodes(
@@ -102,7 +102,7 @@ def test_a_diverged_replica_does_not_stop_the_repair_of_others(tmp_path: Path) -
 
 
 def test_a_failed_copy_does_not_stop_the_next_one() -> None:
-    """Both the donor and the receiver notice that it failed."""
+    """Both the donor and the receiver notice that the first copy failed."""
     nodes = Nodes(
         {"db1": PRIMARY, "db2": BLANK, "db3": BLANK}, {"db1: give db2": refuse, "db2: receive db1 db1": refuse}
     )

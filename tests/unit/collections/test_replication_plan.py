@@ -73,12 +73,12 @@ def test_an_empty_node_gets_a_copy_from_a_replica() -> None:
     assert (found.parts["db3"].kind, found.parts["db3"].node) == (COPY, "db2")
 
 
-def test_without_a_healthy_replica_the_primary_gives_the_copy() -> None:
+def test_the_primary_is_the_donor_if_no_replica_is_healthy() -> None:
     found = plan({"db1": primary(clients=0), "db2": BLANK, "db3": replica(io="No")}, MEMBERS)
     assert found.parts["db2"].node == "db1"
 
 
-def test_a_node_that_only_lacks_writes_follows() -> None:
+def test_a_node_that_is_merely_behind_is_attached_to_the_primary() -> None:
     for state in (
         stopped_primary(5),
         replica(7, of="10.0.0.9"),
@@ -97,7 +97,7 @@ def test_a_node_with_its_own_writes_is_refused() -> None:
     assert "cluster rejoin db2" in found.parts["db2"].why
 
 
-def test_a_node_that_the_primary_refuses_is_refused() -> None:
+def test_a_replica_that_the_primary_rejects_as_diverged_is_refused() -> None:
     found = plan({"db1": primary(), "db2": replica(io="No", errno=DIVERGED, error="diverged")}, MEMBERS)
     assert (found.parts["db2"].kind, found.primary) == (REFUSE, "db1")
     assert "cannot continue to replicate from db1 (diverged)" in found.parts["db2"].why
@@ -231,7 +231,7 @@ def test_a_mysql_node_with_its_own_writes_is_refused() -> None:
     assert f"{UUID}:13" in found.parts["db3"].why
 
 
-def test_a_delayed_replica_gives_no_copy_and_takes_no_writes() -> None:
+def test_a_delayed_replica_is_neither_a_donor_nor_a_new_primary() -> None:
     late = replica(2, delay=3600, received=at(9))
     assert plan({"db1": primary(), "db2": late, "db3": BLANK}, MEMBERS).parts["db3"].node == "db1"
     assert plan({"db1": primary(), "db2": late, "db3": replica()}, MEMBERS).parts["db2"].kind == STAY
@@ -266,6 +266,6 @@ def test_the_node_with_existing_databases_becomes_the_primary() -> None:
 
 
 def test_existing_databases_are_never_replaced() -> None:
-    """Neither the data of another server nor that of the cluster's database replaces them."""
+    """This holds whether the other data is on a second existing server or in the cluster's own database."""
     assert "db2 and db3 have databases" in plan({"db1": BLANK, "db2": IN_USE, "db3": IN_USE}, MEMBERS).refused
     assert "db3 has databases" in plan({"db1": primary(), "db2": replica(), "db3": IN_USE}, MEMBERS).refused

@@ -49,13 +49,13 @@ def test_systemd_reads_its_files_at_most_once(state: str, files: list[str], expe
 @pytest.mark.parametrize(
     ("known", "restarts_existing", "expected"),
     [
-        ({}, False, "reload"),  # it ran before the cluster
+        ({}, False, "reload"),  # the service ran before the cluster was set up
         ({"taken_over": ["haproxy"]}, False, "restart"),  # the cluster has already changed it once
         ({"services": ["haproxy"]}, False, "restart"),  # the cluster started it
         ({}, True, "restart"),
     ],
 )
-def test_a_service_in_use_is_first_reloaded(
+def test_a_service_that_predates_the_cluster_is_only_reloaded_the_first_time(
     monkeypatch: pytest.MonkeyPatch, known: dict[str, list[str]], restarts_existing: bool, expected: str
 ) -> None:
     ledger = {"services": [], "taken_over": []} | known
@@ -79,7 +79,7 @@ def test_a_service_that_ended_before_its_reload_is_started(monkeypatch: pytest.M
     assert called[-3:] == ["reload haproxy", "is-active --quiet", "restart haproxy"]
 
 
-def test_a_failure_stops_the_service_only_on_other_nodes_of_the_play(
+def test_a_failure_blocks_the_change_only_on_other_nodes_of_the_same_play(
     monkeypatch: pytest.MonkeyPatch, tmp_path: Path
 ) -> None:
     """Web servers and load balancers can both use nginx, and one Ansible process configures them."""
@@ -102,7 +102,7 @@ def test_a_failure_stops_the_service_only_on_other_nodes_of_the_play(
 
 
 @pytest.mark.parametrize(("verdict", "expected"), [("succeeded", ["start"]), ("failed", [])])
-def test_a_new_node_can_start_after_the_others_know_it(
+def test_a_new_node_starts_only_after_the_other_nodes_changed_successfully(
     monkeypatch: pytest.MonkeyPatch, tmp_path: Path, verdict: str, expected: list[str]
 ) -> None:
     """A new keepalived gets no advertisements from the holder of an address until the holder is reloaded."""

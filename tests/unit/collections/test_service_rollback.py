@@ -76,7 +76,7 @@ def kept(node: Node) -> list[str]:
     return previous_files.kept([str(node.config.parent)])
 
 
-def test_the_previous_configuration_returns_each_time(node: Node) -> None:
+def test_the_previous_configuration_is_restored_after_each_failed_change(node: Node) -> None:
     for _ in range(2):
         error = node.change("bad")
         assert "web is not healthy 0 s after `systemctl reload`: no answer" in error
@@ -98,7 +98,7 @@ def test_a_balancer_that_loses_all_servers_is_not_healthy(node: Node) -> None:
     assert node.used == "good 1"
 
 
-def test_a_service_that_was_broken_before_is_not_broken_again(node: Node) -> None:
+def test_a_change_is_not_undone_if_the_service_was_already_unhealthy(node: Node) -> None:
     node.used = "broken"
     error = node.change("bad")
     assert "was not undone, because web was not healthy before either: no answer" in error
@@ -134,9 +134,9 @@ def test_kept_files_are_private(node: Node) -> None:
     [
         ({"a/1": "down", "a/2": "up"}, False, ""),
         ({"a/1": "down", "a/2": "down"}, False, "all a are down"),
-        ({"a/1": "starting"}, False, "all a are down"),  # its first check follows
+        ({"a/1": "starting"}, False, "all a are down"),  # the server has not been checked yet
         ({"a/1": "starting"}, True, ""),
-        ({"a/3": "down"}, True, ""),  # the next stages may set up this new server
+        ({"a/3": "down"}, True, ""),  # a new server, which a later stage might set up
         ({"b/1": "down"}, True, ""),
         ({}, True, ""),
     ],

@@ -43,7 +43,7 @@ def test_the_message_names_the_settings_and_not_their_values() -> None:
 def test_a_server_that_an_interrupted_trial_stopped_is_started_first(
     monkeypatch: pytest.MonkeyPatch, tmp_path: Path
 ) -> None:
-    """Otherwise the new settings would be neither checked nor tried there."""
+    """Otherwise the new settings would be neither checked nor tried on that server."""
     (tmp_path / "settings.cnf").write_text("[mysqld]\n")
     running: list[str] = []
 

@@ -9,7 +9,7 @@ from tests.unit.security.certificates.test_authority import NOW, SCOPE, TERMS
 
 
 def test_the_authority_signs_the_request_for_a_new_private_key(tmp_path: Path) -> None:
-    """A key that an interrupted run left is replaced, and only root can read the new one."""
+    """A leftover key from an interrupted run is replaced. Only root can read the new key."""
     path = tmp_path / "cluster-edge.key"
     path.write_text("remains of an interrupted run")
     path.chmod(0o644)

@@ -1,4 +1,4 @@
-"""Files that were written while a server starts: it has read the previous ones."""
+"""A server is outdated if its files were written during its start, because it has read the previous versions."""
 
 import time
 from collections.abc import Callable

@@ -25,7 +25,7 @@ CHANGES: dict[str, list[Any]] = {
 
 
 class Systemd:
-    """A module on a node on which all units exist. It records the calls of systemctl."""
+    """A fake Ansible module that reports all units as existing. It records the calls of systemctl."""
 
     def __init__(self, **states: str) -> None:
         self.states, self.asked = states, []  # type: ignore[var-annotated]
@@ -42,7 +42,7 @@ class Systemd:
 
 
 def test_the_initial_state_is_recorded_once(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    """The first entry of the ledger records it. Later entries do not, even if the record is missing."""
+    """The first ledger entry saves the initial state. Later entries do not, even if the saved state is missing."""
     monkeypatch.setattr(ledger, "FOLDER", str(tmp_path))
     monkeypatch.setattr(ledger, "LEDGER", str(tmp_path / "ledger.json"))
     monkeypatch.setattr(ledger.initial_state, "PATH", str(tmp_path / "before.json"))
@@ -70,7 +70,7 @@ def test_units_that_ran_before_are_restored() -> None:
 
 
 def test_previous_services_stay_stopped_if_other_nodes_continue() -> None:
-    """An old keepalived would claim the virtual IP, also after a reboot. Services of the system run again."""
+    """An old keepalived would claim the virtual IP, even after a reboot. System services like chrony restart."""
     changes = CHANGES | {"created": [], "services": ["keepalived", "chrony"]}
     known = {"active": ["keepalived.service", "chrony.service"], "enabled": {"keepalived.service": "enabled"}}
     systemd = Systemd()
@@ -82,7 +82,7 @@ def test_previous_services_stay_stopped_if_other_nodes_continue() -> None:
 
 
 def test_units_are_restored_without_a_recorded_state() -> None:
-    """Older versions recorded only the services that they started. Other configured units ran before."""
+    """Older versions recorded only the services that they started, so other configured units ran before."""
     systemd = Systemd()
     found = units.Units(systemd, CHANGES, None, [])
     assert found.restore(found.changed)[0] == ["haproxy.service"]
@@ -105,7 +105,7 @@ def test_standard_directories_are_never_removed(path, folders):
 
 @pytest.fixture
 def own_ledger(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    """Keep the ledger below the directory of the test."""
+    """Keep the ledger in the test's temporary directory."""
     for module in (ledger, undo.ledger):
         monkeypatch.setattr(module, "FOLDER", str(tmp_path / "known"))
         monkeypatch.setattr(module, "LEDGER", str(tmp_path / "known/ledger.json"))
@@ -160,7 +160,7 @@ def test_services_run_again_if_packages_cannot_be_removed(initial: dict[str, Any
 
 
 def test_only_accounts_that_the_cluster_created_are_locked(monkeypatch: pytest.MonkeyPatch) -> None:
-    """An existing account can be an operator, too. It belongs to the user."""
+    """An account that predates the cluster can be an operator too, but it belongs to the user."""
     rows = [("alice", "cluster operator"), ("bob", "Bob,,,"), ("carol", "cluster operator,room 7")]
     accounts = [SimpleNamespace(pw_name=name, pw_gecos=comment) for name, comment in rows]
     monkeypatch.setattr(undo.pwd, "getpwall", lambda: accounts)

@@ -14,7 +14,7 @@ from cluster_cli.operations.adopt.source import Left, SourceLine
     ("problems", "code", "following"),
     [((), 0, "next: cluster plan"), (("topology.yml:3:1: wrong",), 1, "next: correct the lines above")],
 )
-def test_an_invalid_topology_is_no_success(
+def test_the_exit_code_is_1_if_the_adopted_topology_is_invalid(
     monkeypatch: pytest.MonkeyPatch, tmp_path: Path, problems: tuple[str, ...], code: int, following: str
 ) -> None:
     left = tuple(Left(SourceLine(node, "/etc/localtime", 0), "Asia/Tokyo", "why") for node in ("lb1", "lb2"))

@@ -17,7 +17,7 @@ with reader_may_end():
 PIPE = f'set -o pipefail; {sys.executable} -c "$0" | head -n 1'
 
 
-def test_a_reader_may_end_early() -> None:
+def test_a_reader_that_ends_early_is_not_an_error() -> None:
     """The command ends with exit code 0 and no message."""
     words = ["bash", "-c", PIPE, PROGRAM]
     done = subprocess.run(words, capture_output=True, text=True, timeout=60, check=False)

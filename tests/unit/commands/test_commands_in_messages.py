@@ -1,4 +1,4 @@
-"""Commands in messages exist with their options, and do not take a node for a cluster."""
+"""Commands that messages suggest exist with their options, and do not pass a node where a cluster is expected."""
 
 import ast
 import re

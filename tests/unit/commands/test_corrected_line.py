@@ -30,9 +30,9 @@ def test_the_option_follows_the_command(typed: str, meant: str) -> None:
 @pytest.mark.parametrize(
     "typed",
     [
-        "status shop --nope",  # it takes its cluster in this form
+        "status shop --nope",  # `status` accepts the cluster as an argument
         "status -C shop",
-        "secrets -C shop list",  # a group that accepts it
+        "secrets -C shop list",  # this command group accepts -C
         "backups main -C shop",
         "restore main --into shop",  # the value of another option
         "exec -n web1 -- shop",

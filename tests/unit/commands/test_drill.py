@@ -23,7 +23,7 @@ databases: {main: {nodes: [a, b, c]}}
 
 @pytest.fixture(autouse=True)
 def folder(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
-    """Store a topology. No drill starts, because its lab is down."""
+    """Store a topology. Its lab is down, so no drill starts."""
     monkeypatch.setenv("XDG_STATE_HOME", str(tmp_path / "state"))
     monkeypatch.setattr(consent, "is_down", lambda _: True)
     (tmp_path / "topology.yml").write_text(TOPOLOGY)

@@ -19,7 +19,7 @@ OLD = "name: shop\nnodes: {a: {address: 192.0.2.1}}\n"
 @pytest.fixture(autouse=True)
 def state(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("XDG_STATE_HOME", str(tmp_path / "state"))
-    monkeypatch.setattr(sys, "dont_write_bytecode", True)  # full_disk would cut it short
+    monkeypatch.setattr(sys, "dont_write_bytecode", True)  # full_disk would truncate .pyc files
 
 
 @pytest.fixture

@@ -65,6 +65,6 @@ def test_a_list_that_is_missing_or_empty_changes_nothing(office: Path) -> None:
     assert (office / "topology.yml").read_text() == TOPOLOGY
 
 
-def test_a_lab_creates_its_own_nodes(office: Path) -> None:
+def test_an_inventory_is_refused_for_a_lab(office: Path) -> None:
     (office / "topology.yml").write_text("name: office\nprovider: podman\nnodes: {web1: {}}\n")
     assert "a lab creates its own nodes" in str(add(office).exception)

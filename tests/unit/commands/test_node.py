@@ -38,7 +38,7 @@ def reason(result: Result) -> str:
     return str(result.exception)
 
 
-def test_the_file_alone_is_changed_and_restored(tmp_path: Path) -> None:
+def test_with_no_apply_only_the_file_changes_and_the_opposite_command_restores_it(tmp_path: Path) -> None:
     path = tmp_path / "topology.yml"
     done = node(tmp_path, "drain", "web1", "--no-apply")
     assert done.exit_code == 0, done.output
@@ -140,7 +140,7 @@ caches: {sessions: {nodes: ["c[1:4]"]}}
 
 
 def test_a_node_of_a_cache_stops_before_it_leaves_a_lab(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    """Otherwise, it could become the primary, and `cluster up` would refuse to continue."""
+    """Otherwise, the node could become the primary, and `cluster up` would refuse to continue."""
     steps: list[bool] = []
 
     def apply(options: node_changes.Options, *_: object, **__: object) -> Outcome:
@@ -187,7 +187,9 @@ def test_an_interrupted_removal_continues(tmp_path: Path, monkeypatch: pytest.Mo
     assert steps == ["up : gone"]
 
 
-def test_the_only_tested_backups_stay(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_the_node_with_the_only_tested_backups_cannot_be_removed(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
     """A second backup node is empty at first: it does not copy the backups of the other."""
     text = f"{LAB}\nbackup: {{nodes: [web2, web3], files: {{pages: {{nodes: [web1], paths: [/srv/pages]}}}}}}\n"
     steps, made, never = Steps(monkeypatch), {"at": "2026-12-01"}, {"at": None}

@@ -95,7 +95,7 @@ def key_of(folder: Path) -> str | None:
 def test_a_reinstalled_machine_gets_its_new_host_key_at_once(
     tmp_path: Path, turns: list[str], monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """Otherwise, the next contact would refuse it. The repeated command continues, although it knows the key."""
+    """Otherwise, SSH would reject the new key. Repeating the command works although the key is now known."""
     monkeypatch.setattr(contact, "offered_key", lambda _: NEW_KEY)
     assert replace(tmp_path, "web1", "-y", text=WITH_KEY).exit_code == 0
     assert key_of(tmp_path) == NEW_KEY
@@ -153,7 +153,9 @@ def test_the_old_machine_gives_up_its_services_first(
     assert steps == ["apply at 10.89.44.31"]
 
 
-def test_an_interrupted_uninstallation_is_no_failure(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_an_interrupted_uninstallation_counts_as_an_interruption_and_keeps_the_old_address(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
     def uninstall(_: list[str], __: Options, result: node_changes.Result) -> bool:
         result.code = Exit.INTERRUPTED
         return False

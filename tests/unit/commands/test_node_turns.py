@@ -1,4 +1,4 @@
-"""Nodes change one after the other. The first failure ends that, and puts the node back if possible."""
+"""Nodes change one after the other. The first failure stops the sequence and, if possible, rolls the node back."""
 
 from collections.abc import Iterator
 from contextlib import contextmanager
@@ -109,7 +109,7 @@ def test_a_failure_puts_the_node_back_and_ends_the_upgrade(
     assert capsys.readouterr().err.endswith("done: web1\nnot completed: web2\nnot started: web3\n")
 
 
-def test_a_node_that_is_partly_put_back_names_the_rest(cluster: Cluster) -> None:
+def test_a_partial_rollback_names_the_packages_that_were_not_downgraded(cluster: Cluster) -> None:
     """Package mirrors no longer have some of the old versions."""
     cluster.broken.add("web1")
     timeline = Timeline()
@@ -174,7 +174,7 @@ def test_an_interruption_while_the_load_balancers_change_is_recorded(
     assert progress.unfinished(Workspace.open(cluster.options.cluster)) == ("web1",)
 
 
-def test_other_nodes_may_be_down(
+def test_an_unreachable_node_is_an_error_only_if_it_is_needed(
     cluster: Cluster, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
     silent = ClusterError("ops1: does not answer", why="no route", code=Exit.UNREACHABLE)
@@ -193,7 +193,7 @@ def test_other_nodes_may_be_down(
         apply_all(workspace, cluster.options, needed=["ops1"])
 
 
-def test_nothing_follows_an_interrupted_run(cluster: Cluster, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_an_interrupted_run_stops_the_whole_command(cluster: Cluster, monkeypatch: pytest.MonkeyPatch) -> None:
     outcome = Outcome(converged=Converged(interrupted=True))
     monkeypatch.setattr(node_traffic, "apply", lambda *_: (None, outcome))
     with pytest.raises(KeyboardInterrupt):

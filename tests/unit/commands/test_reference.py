@@ -25,7 +25,7 @@ def test_pages_are_up_to_date(page: str) -> None:
     )
 
 
-def test_write_all(tmp_path: Path) -> None:
+def test_all_pages_are_written(tmp_path: Path) -> None:
     write_all(tmp_path / "new")
     assert {path.name for path in (tmp_path / "new").iterdir()} == set(PAGES)
 

@@ -1,4 +1,4 @@
-"""`cluster up` asks before it removes nodes and replaces services, unless the command line agrees."""
+"""`cluster up` asks before it removes nodes and replaces services, unless an option gives consent."""
 
 from pathlib import Path
 from typing import Any
@@ -23,7 +23,7 @@ TOPOLOGY = "name: shop\nprovider: podman\nnodes: {a: {}}\n"
         (["--yes", "--node", "a"], False, True),  # a run on some nodes never removes others
     ],
 )
-def test_options_that_answer_questions(
+def test_options_give_consent_in_advance(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, words: list[str], removes: bool, replaces: bool
 ) -> None:
     """-y agrees to both questions, and each long option to one."""

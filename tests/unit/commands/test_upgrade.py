@@ -32,7 +32,7 @@ HELD = Update("haproxy", "2.6.12-1", "2.6.12-2", security=True, held=True)
 
 @pytest.fixture(autouse=True)
 def running(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    """Replace the nodes: lb1 and web1 have updates."""
+    """Fake the nodes' answers: lb1 and web1 have updates."""
     monkeypatch.setenv("XDG_STATE_HOME", str(tmp_path / "state"))
     updates = {"lb1": [SECURITY, HELD], "web1": [SECURITY, OTHER]}
     monkeypatch.setattr(
@@ -83,7 +83,7 @@ def test_nodes_that_cannot_change_are_named(tmp_path: Path, monkeypatch: pytest.
     assert "db3" not in asked
 
 
-def test_the_plan_for_scripts(tmp_path: Path) -> None:
+def test_the_plan_is_available_as_json(tmp_path: Path) -> None:
     found = json.loads(upgrade(tmp_path, "nginx", "--dry-run", "-o", "json").stdout)
     assert (found["schema_version"], found["verb"], found["code"]) == (1, "upgrade", 0)
     assert [(each["node"], [row["new"] for row in each["updates"]]) for each in found["nodes"]] == [
@@ -136,7 +136,7 @@ def test_a_machine_gets_all_updates_before_a_new_release(tmp_path: Path, monkeyp
 def test_an_interrupted_release_upgrade_is_completed_first(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """The node records the incomplete upgrade, because its files already name the new release."""
+    """The node's files already name the new release, so only a separate record shows the incomplete upgrade."""
     systems = {"web1": System("trixie", [OTHER], upgrading="trixie")}
     monkeypatch.setattr(
         packages,
@@ -150,7 +150,7 @@ def test_an_interrupted_release_upgrade_is_completed_first(
 
 
 def test_reboots_are_named_even_if_another_node_fails(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    """The repeated command leaves web1 out, because it has no more updates."""
+    """web1 has no more updates, so a repeated command would skip it and never mention its reboot."""
 
     def fail(turns: list[Turn], *_: object) -> None:
         turns[0].work(Workspace.open(tmp_path))
@@ -171,7 +171,7 @@ def test_an_upgrade_needs_a_confirmation(tmp_path: Path) -> None:
 
 
 def test_the_last_node_gets_its_requests_back(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    """The upgrade was interrupted after its test."""
+    """The upgrade was interrupted after the last node had passed its test."""
     (tmp_path / "topology.yml").write_text(TEXT)
     workspace, directed = Workspace.open(tmp_path), []
     progress.record(workspace, ["lb1"], ["lb1"])
@@ -181,7 +181,9 @@ def test_the_last_node_gets_its_requests_back(tmp_path: Path, monkeypatch: pytes
     assert (directed, progress.unfinished(workspace)) == ([workspace.topology], ())
 
 
-def test_a_running_installation_has_more_time_than_a_list(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_the_wait_for_a_running_installation_uses_the_long_install_timeout(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
     """A machine continues to install a new release after an interruption, for many minutes."""
     (tmp_path / "topology.yml").write_text(MACHINES)
     progress.begin(Workspace.open(tmp_path), "web1")

@@ -140,7 +140,7 @@ def test_init_does_not_replace_a_topology(tmp_path: Path) -> None:
 
 
 def test_init_reports_a_directory_that_cannot_be_written(tmp_path: Path) -> None:
-    """The message names the path and the cause, and is no internal error."""
+    """The message names the path and the cause, and is not reported as an internal error."""
     (tmp_path / "file").write_text("")
     done = run("init", tmp_path / "file" / "shop")
     assert done.returncode == 2
@@ -148,7 +148,7 @@ def test_init_reports_a_directory_that_cannot_be_written(tmp_path: Path) -> None
     assert "Not a directory" in done.stderr
 
 
-def test_the_name_of_the_current_directory_is_explained(tmp_path: Path) -> None:
+def test_naming_the_current_directory_as_the_cluster_gives_a_hint(tmp_path: Path) -> None:
     """`cd shop; cluster validate shop` suggests the command without the name."""
     (folder := tmp_path / "shop").mkdir()
     (folder / "topology.yml").write_text(GOOD)
@@ -164,7 +164,7 @@ def test_a_similar_node_is_suggested(tmp_path: Path) -> None:
     assert 'did you mean "web1"?' in done.stderr
 
 
-def test_graph_draws_without_any_node(tmp_path: Path) -> None:
+def test_graph_works_without_contacting_any_node(tmp_path: Path) -> None:
     (tmp_path / "topology.yml").write_text(GOOD)
     assert "flowchart" in run("graph", tmp_path).stdout
     assert "<svg" in run("graph", tmp_path, "-f", "svg").stdout

@@ -1,4 +1,4 @@
-"""The command of the role galera that measures the use of a node, with a stand-in for the database client."""
+"""The galera role's command for measuring how much a node is used. The database client is faked."""
 
 import subprocess
 from pathlib import Path
@@ -23,7 +23,7 @@ def command(*accounts: str) -> str:
     ("sessions", "before", "after", "expected"),
     [(0, 10, 10, (1, "1")), (3, 10, 10, (0, "1")), (3, 10, 12, (0, "2")), (0, 10, 12, (0, "2"))],
 )
-def test_the_node_that_takes_writes_counts_most(
+def test_the_node_that_takes_writes_gets_the_highest_usage(
     tmp_path: Path, sessions: int, before: int, after: int, expected: tuple[int, str]
 ) -> None:
     rows = f"{sessions}\\nwsrep_local_commits\\t{before}\\nwsrep_local_commits\\t{after}\\n"

@@ -45,7 +45,7 @@ def hosts_of(role: str) -> list[Host]:
 
 
 def rendered(host: Host, role: str) -> dict[str, Any]:
-    """Return the variables of a role on a host: those for which the role has the longest matching prefix."""
+    """Return a role's variables on a host. A variable belongs to the role whose name is its longest prefix."""
     return {
         name: value
         for name, value in host.vars.items()
@@ -136,14 +136,14 @@ def variables(folder: Path) -> dict[str, Any]:
 
 
 def test_packages_agree_with_the_roles() -> None:
-    """Role base installs the packages of all roles together."""
+    """Role base installs the packages that services declare, so those must match each role's own list."""
     seen = {(role.name, role.variables.get(f"{role.name}_engine", ""), fixed_packages(role)) for role in roles()}
     assert {name for name, _, declared in seen if declared} > {"galera", "web", "haproxy", "logs"}
     assert [row for row in seen if row[2] and row[2] != packages(row[0], row[1])] == []
 
 
 def fixed_packages(role: Role) -> tuple[str, ...]:
-    """Return the packages of a role, without those that a variable lists."""
+    """Return the packages of a role, except those in its variable ROLE_test_packages."""
     listed = role.variables.get(f"{role.name}_test_packages", ())
     return tuple(each for each in role.packages if each not in listed)
 

@@ -24,12 +24,12 @@ def refusal(monkeypatch: pytest.MonkeyPatch, to: str | None, **states: str | Non
     return str(raised.value.what)
 
 
-def test_another_node_must_be_a_connected_replica(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_the_new_primary_must_be_a_connected_replica(monkeypatch: pytest.MonkeyPatch) -> None:
     assert refusal(monkeypatch, None, c1="primary", c2=None) == "no other node can take writes now"
     assert refusal(monkeypatch, "c2", c1="primary", c2="disconnected") == "c2 cannot take writes now"
     assert refusal(monkeypatch, None, c1="replica", c2="replica") == "no other node can take writes now"
 
 
-def test_the_current_primary_and_other_nodes_are_refused(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_the_current_primary_and_nodes_outside_the_cache_are_refused(monkeypatch: pytest.MonkeyPatch) -> None:
     assert refusal(monkeypatch, "c1", c1="primary", c2="replica") == "c1 already takes the writes"
     assert refusal(monkeypatch, "web1", c1="primary", c2="replica") == "web1 is not a node of cache sessions"

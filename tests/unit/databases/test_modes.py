@@ -1,4 +1,4 @@
-"""Each replication mode has a command or a reason for its absence."""
+"""Each replication mode either supports a command or explains why it does not."""
 
 import pytest
 

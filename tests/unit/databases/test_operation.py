@@ -1,4 +1,4 @@
-"""Decisions of commands for databases, from the answers of nodes and load balancers."""
+"""What database commands decide, given the answers of nodes and load balancers."""
 
 from contextlib import nullcontext
 from dataclasses import dataclass, field
@@ -88,7 +88,7 @@ def test_a_group_starts_on_its_most_advanced_node() -> None:
     assert (plan.node, plan.stake) == ("db2", "")
 
 
-def test_a_recovery_without_an_unreachable_node_needs_consent() -> None:
+def test_a_recovery_that_leaves_out_an_unreachable_node_needs_consent() -> None:
     answers = {"db1": position(5), "db2": None, "db3": position(7)}
     with pytest.raises(ClusterError, match="db2 did not answer") as caught:
         recover.make_plan(live(answers=answers), ())

@@ -52,7 +52,7 @@ class FakeDatabase:
 
     Attributes:
         answers: The answer of each node.
-        reached: Pairs of a node and another node whose server it can reach.
+        reached: Pairs (A, B) in which node A can reach the database server of node B.
     """
 
     answers: dict[str, str | None]

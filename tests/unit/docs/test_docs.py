@@ -91,7 +91,7 @@ def words_of(call: str) -> list[str]:
 
 
 def complaints(call: str) -> Iterator[str]:
-    """Return the errors of the command line for one command."""
+    """Return the usage errors in one `cluster` command: unknown verbs, options or option values."""
     words = [word for word in words_of(call) if word != "--debug"]
     verb = words[0] if words else ""
     context = click.Context(cluster, info_name="cluster")
@@ -231,7 +231,7 @@ def test_every_field_of_status_is_explained() -> None:
 
 
 def fields(document: object) -> Iterator[str]:
-    """Return the keys of a document that have fixed names, unlike those of nodes, addresses or units."""
+    """Return the fixed keys of a document. Keys that are names of nodes, addresses or units are left out."""
     if isinstance(document, dict):
         for key, value in document.items():
             if not isinstance(value, dict) and not re.fullmatch(r"(lb|web|ops)\d|edge|shop|[\d.]+", key):
@@ -248,8 +248,8 @@ def test_every_decision_is_in_the_index() -> None:
         assert path.read_text(encoding="utf-8").splitlines()[0] == f"# {number} {title}"
 
 
-def test_decisions_that_are_named_exist() -> None:
-    """This also applies to code, roles and scripts, where they are not links."""
+def test_every_mentioned_adr_exists() -> None:
+    """This includes code, roles and scripts, which mention ADRs as plain text rather than as links."""
     known = {path.name[:4] for path in (DOCS / "adr").glob("0*.md")}
     for folder in ("cluster_cli", "docs", "playbooks", "roles", "scripts"):
         for path in (ROOT / folder).rglob("*"):

@@ -34,7 +34,7 @@ from tests.paths import ROOT
 
 DOCS = ROOT / "docs"
 PAGES = sorted(DOCS.rglob("*.md"))
-WRONG = {"extra_forbidden", "literal_error"}  # errors of a part of a topology; the rest may be elsewhere
+WRONG = {"extra_forbidden", "literal_error"}  # only these errors count, because a snippet can be incomplete
 
 
 def samples(page: str, language: str) -> list[str]:
@@ -57,7 +57,7 @@ def on_a_terminal(output: RenderableType) -> str:
     return screen.getvalue()
 
 
-def test_failed_task() -> None:
+def test_the_sample_of_a_failed_task_is_current() -> None:
     (shown,) = samples("reference/errors.md", "text")
     (journal,) = re.findall(r"the journal is (\S+)", shown)
     (why,) = re.findall(r"why:   (.*)", shown)
@@ -66,7 +66,7 @@ def test_failed_task() -> None:
     assert shown == f"error: {failed_task(task, cast('Any', run), Path('shop'))}\n"
 
 
-def test_error_as_json(
+def test_the_sample_of_an_error_as_json_is_current(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
     monkeypatch.chdir(tmp_path)
@@ -74,7 +74,7 @@ def test_error_as_json(
     assert samples("reference/errors.md", "json") == [out]
 
 
-def test_summary_of_a_run() -> None:
+def test_the_sample_of_a_run_summary_is_current() -> None:
     (shown,) = (json.loads(sample) for sample in samples("reference/up-json.md", "json"))
     passed = SimpleNamespace(count=lambda outcome: shown["verify"][outcome])
     nothing = SimpleNamespace(changed=0, failures=(), error="", unreachable=())
@@ -84,7 +84,7 @@ def test_summary_of_a_run() -> None:
     assert summary(cast("Any", outcome), records, Path(shown["report"])) == shown
 
 
-def test_services_in_use() -> None:
+def test_the_sample_of_services_in_use_is_current() -> None:
     topology = parse(
         templates.text("web", "office") + "databases: {main: {mode: replication, nodes: [web1, web2]}}\n"
     )
@@ -105,7 +105,7 @@ def test_services_in_use() -> None:
     assert samples("how-to/real-machines.md", "text") == ["".join(f"{row}\n" for row in rows)]
 
 
-def test_forecast() -> None:
+def test_the_sample_of_forecast_is_current() -> None:
     growing = {
         "node": "db1",
         "resource": "disk",
@@ -123,7 +123,7 @@ def test_forecast() -> None:
     assert samples("how-to/forecast.md", "text") == [on_a_terminal(forecast_text(document))]
 
 
-def test_drill() -> None:
+def test_the_sample_of_drill_is_current() -> None:
     web = {"name": "edge/shop at 10.89.177.100", "requests": 270, "failed_percent": 0, "outage": 0, "lost": None}
     database = {"name": "database main", "requests": 1135, "failed_percent": 0.7, "outage": 3.2, "lost": 0}
     drill = {
@@ -140,7 +140,7 @@ def test_drill() -> None:
     assert samples("how-to/drills.md", "text") == [on_a_terminal(drill_results({"drills": [drill]}))]
 
 
-def test_bench() -> None:
+def test_the_sample_of_bench_is_current() -> None:
     loads = {
         NORMAL: Load(4863, 5.025, {"50": 6.8, "95": 50, "99": 101, "100": 165}, {}),
         RELOAD: Load(3648, 5.02, {"50": 10, "95": 51, "99": 83, "100": 137}, {}),
@@ -151,7 +151,7 @@ def test_bench() -> None:
     assert samples("how-to/bench.md", "text") == [on_a_terminal(bench.result(document))]
 
 
-def test_adopt(capsys: pytest.CaptureFixture[str]) -> None:
+def test_the_sample_of_adopt_is_current(capsys: pytest.CaptureFixture[str]) -> None:
     (shown,) = samples("how-to/adopt.md", "text")
     why = shown.splitlines()[1].strip()
     lines = (SourceLine(node, "/etc/keepalived/keepalived.conf", 12) for node in ("edge1", "edge2"))
@@ -170,7 +170,7 @@ def test_fields_of_topologies_exist(page: Path) -> None:
 
 
 def mistakes(shown: dict[str, Any]) -> list[str]:
-    """Return the fields of a part of a topology that do not exist, and the values that they cannot have."""
+    """Return the fields of a topology snippet that are unknown or have a value outside their choices."""
     try:
         Topology.model_validate(shown)
     except ValidationError as error:

@@ -75,7 +75,7 @@ def inventory(topology: Topology) -> Inventory:
 
 
 def sample(text: str) -> str:
-    """Return the first sample with a text."""
+    """Return the first sample that contains `text`."""
     return next(each for each in SAMPLES if text in each)
 
 
@@ -88,7 +88,7 @@ def seconds(minutes: str | None, rest: str) -> float:
 def test_validate(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str], mended: bool, text: str
 ) -> None:
-    """The changes of the reader lead to the displayed messages, with their places in the file."""
+    """The edits that the tutorial asks for cause the messages that it shows, including their line numbers."""
     (folder := tmp_path / "tutorial").mkdir()
     (folder / "topology.yml").write_text(written(mended=mended))
     monkeypatch.chdir(tmp_path)
@@ -99,7 +99,7 @@ def test_validate(
 
 
 def test_stages_of_up(inventory: Inventory) -> None:
-    """Stages, titles and words are those of a run. The numbers come from the sample."""
+    """Stages, titles and wording match those of a real run. The numbers come from the sample."""
     shown = sample("✓ contact")
     names = planned(stages_for(set(inventory.groups())), lab=True, verifying=True)
     assert re.findall(r"^✓ (\w+)", shown, re.MULTILINE) == names
@@ -176,8 +176,10 @@ def test_status(topology: Topology, inventory: Inventory) -> None:
     assert status(topology, inventory, "04:58:35") == sample("is healthy").splitlines()
 
 
-def test_status_without_a_node(topology: Topology, inventory: Inventory) -> None:
-    """The lines in the sample are on the longer screen, in the same order."""
+def test_the_sample_of_status_with_an_unreachable_node_is_current(
+    topology: Topology, inventory: Inventory
+) -> None:
+    """The sample is an excerpt: its lines appear in the full output, in the same order."""
     shown = sample("is not healthy")
     (why,) = re.findall(r"lb1 does not answer \((.*)\)", shown)
     lines = iter(status(topology, inventory, "04:59:06", "lb1", why))
@@ -205,7 +207,7 @@ def test_verify(capsys: pytest.CaptureFixture[str]) -> None:
 
 
 def test_plan(capsys: pytest.CaptureFixture[str]) -> None:
-    """The plan has the names of the tasks in the role. The difference comes from the sample."""
+    """The plan has the names of the tasks in the role. The diff comes from the sample."""
     shown = sample("2 changes on 1 node")
     diff = re.findall(r"^ {6}(.*)", shown, re.MULTILINE)
     write, run = "Write the configuration and the default pages", "Run nginx with this configuration"
@@ -224,7 +226,7 @@ def tasks_of(role: str) -> set[str]:
     return {name for text in texts for name in re.findall(r"^ *- name: (.+)$", text, re.MULTILINE)}
 
 
-def test_one_number_of_checks() -> None:
+def test_all_samples_agree_on_the_number_of_checks() -> None:
     """All runs on the whole cluster report the same number of checks."""
     (first,) = re.findall(r"verify .* (\d+) passed", sample("✓ contact"))
     assert set(re.findall(r"(?:done in .*, |`)0 changed, (\d+) checks", PAGE)) == {first}

@@ -115,7 +115,7 @@ def test_different_rows_with_the_same_id_are_reported() -> None:
     )
 
 
-def test_the_order_rows_are_read_in_does_not_matter() -> None:
+def test_the_order_of_the_rows_does_not_matter() -> None:
     rows = everywhere(oks())
     rows["a"].reverse()
     assert verdict(oks(), rows).good
@@ -230,7 +230,7 @@ def test_ambiguous_errors_count_as_unknown(error: Exception) -> None:
 
 
 class Server:
-    """A stand-in for a connection and its cursor, which returns or raises the items of a list."""
+    """A stand-in for a connection and its cursor, which returns or raises each of `answers` in turn."""
 
     def __init__(self, *answers: object) -> None:
         self.answers, self.seen, self.closed = list(answers), [], 0
@@ -295,7 +295,7 @@ LedgerFactory = Callable[..., Ledger]
 
 @pytest.fixture
 def make_ledger(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> LedgerFactory:
-    """Return a factory of ledgers that get the given connections in turn, and are refused afterwards."""
+    """Return a factory of ledgers that get the given connections in turn. Further connections are refused."""
 
     def made(*servers: Server, **options: Any) -> Ledger:
         waiting = list(servers)

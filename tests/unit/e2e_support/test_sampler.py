@@ -25,7 +25,7 @@ def test_consecutive_writers_do_not_overlap() -> None:
     assert two_writers(samples, None) == 0
 
 
-def test_two_at_once_are_found() -> None:
+def test_two_simultaneous_writers_are_found() -> None:
     samples = {"db1": steadily(0, 3, yes=True), "db2": steadily(2, 6, yes=True)}
     assert two_writers(samples, None) == pytest.approx(0.9, abs=0.2)
 

@@ -46,7 +46,7 @@ def test_deb822_keeps_debian_only():
     ]
 
 
-def test_one_line_and_another_suite():
+def test_a_one_line_source_is_translated_to_another_suite():
     assert translated([(".list", ONE_LINE)], "bookworm", "trixie") == [
         "deb http://mirror.example/debian trixie main contrib"
     ]

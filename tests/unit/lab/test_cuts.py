@@ -24,7 +24,7 @@ NO_TABLE = "table inet cluster_cut\ndelete table inet cluster_cut\n"
 
 
 class FakeLab:
-    """Nodes that store rules, and load them if they run."""
+    """A lab whose nodes store firewall rules. Only running nodes load them."""
 
     def __init__(self, error: str = "", **states: str) -> None:
         self.error, self.known = error, dict.fromkeys(TOPOLOGY.nodes, "running") | states
@@ -59,7 +59,7 @@ def test_rules_drop_both_directions() -> None:
     assert "ip daddr { 192.0.2.12 } drop" in text
 
 
-def test_stopped_nodes_get_the_cut_and_its_end_for_their_next_boot() -> None:
+def test_stopped_nodes_store_a_cut_or_its_removal_for_their_next_boot() -> None:
     lab: Any = FakeLab(w="exited", removed="running")
     assert set_cuts(lab, TOPOLOGY, ["west", "north"]) == {"w": "exited"}
     assert "drop" in lab.stored["w"]

@@ -1,4 +1,4 @@
-"""Calls of the container engine, and errors if they are impossible. No engine runs."""
+"""Calls of the container engine, and the errors if the engine is unusable. These tests run no real engine."""
 
 import json
 import os
@@ -63,7 +63,7 @@ def test_errors_name_the_program_and_its_subcommand():
     assert command.program(["docker", "ps", "--all"]) == "docker ps"
 
 
-def test_the_report_of_a_node():
+def test_the_setup_report_of_a_node_is_parsed():
     settled = parse("failed nginx.service\ncarrier 1\nkey ssh-ed25519 AAAA\n")
     assert settled.host_keys == ("ssh-ed25519 AAAA",)
     assert settled.failed_units == ("nginx.service",)
@@ -124,7 +124,7 @@ def test_the_error_of_a_failed_inspect_is_its_output(monkeypatch):
 
 
 def test_a_container_without_processes_is_dead(monkeypatch):
-    """This happens after a machine was restored from a snapshot: the engine did not notice their end."""
+    """This happens after a machine was restored from a snapshot: the engine missed that the processes ended."""
     ended = subprocess.Popen(["true"])
     ended.wait()
     pids = {"live": os.getpid(), "ghost": ended.pid}

@@ -19,7 +19,7 @@ UNIFIED = "cgroup2 /sys/fs/cgroup/unified cgroup2 rw 0 0"
         ("odd", "none"),
     ],
 )
-def test_cgroup_layout(mounts, layout):
+def test_the_cgroup_layout_is_detected_from_the_mounts(mounts, layout):
     assert cgroup_layout(mounts) == layout
 
 
@@ -31,5 +31,5 @@ def test_an_unlimited_host_gives_the_default_limits():
     assert ulimits(-1, -1) == {"nofile": NODE_LIMIT, "nproc": NODE_LIMIT}
 
 
-def test_free_disk_space_of_a_missing_directory(tmp_path):
+def test_free_disk_space_is_found_even_if_the_directory_does_not_exist(tmp_path):
     assert free_gib(str(tmp_path / "not" / "yet")) > 0

@@ -1,4 +1,4 @@
-"""`up` never deletes a node that has run without consent. The engine is replaced."""
+"""`up` needs consent before it deletes a node that has ever run. The container engine is faked."""
 
 from collections.abc import Sequence
 from ipaddress import IPv4Address, IPv4Network
@@ -63,7 +63,9 @@ def up(engine: Engine, topology: Path, subnet: IPv4Network = SUBNET, *, may_dele
 
 
 @pytest.mark.parametrize("moved", [True, False])
-def test_a_stopped_node_starts_with_its_old_image_also_in_a_moved_directory(tmp_path: Path, moved: bool) -> None:
+def test_a_stopped_node_starts_with_its_old_image_even_if_the_topology_was_moved(
+    tmp_path: Path, moved: bool
+) -> None:
     engine = StoppedEngine(tmp_path / ("old" if moved else "topology.yml"), "exited", ["net"], starts=True)
     with pytest.raises(FarEnoughError):
         up(engine, tmp_path / "topology.yml")

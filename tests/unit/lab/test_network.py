@@ -8,7 +8,7 @@ from cluster_cli.base.errors import ClusterError
 from cluster_cli.lab.network import purpose_of, refuse_overlap, routes
 
 
-def test_routes_without_the_default():
+def test_routes_are_parsed_except_the_default_route():
     text = '[{"dst":"default","dev":"eth0"},{"dst":"10.0.0.0/24","dev":"eth0"},{"dst":"10.9.9.9","dev":"tun0"}]'
     assert routes(text) == {
         "route 10.0.0.0/24 dev eth0": IPv4Network("10.0.0.0/24"),

@@ -35,7 +35,7 @@ def node(name="n1", address="10.89.9.11"):
         (container(state=DEAD), Step.RECREATE),
     ],
 )
-def test_step(there, step):
+def test_the_step_depends_on_the_state_and_networks_of_the_container(there, step):
     assert plan.step_for(there, ["net"]) is step
 
 
@@ -75,7 +75,7 @@ def test_unchanged_addresses_are_accepted():
 
 
 @pytest.mark.parametrize("address", ["10.89.9.0", "10.89.9.1", "10.89.9.255", "10.90.0.1"])
-def test_addresses_no_node_can_have(address):
+def test_reserved_addresses_and_those_outside_the_subnet_are_refused(address):
     with pytest.raises(ClusterError, match="cannot be the address of a node"):
         plan.refuse_addresses([node(address=address)], {"cluster": SUBNET})
 

@@ -1,4 +1,4 @@
-"""A session runs several programs in one process, which is a Python of this machine here."""
+"""A session runs several programs in one process. In these tests, that process is a local Python."""
 
 from collections.abc import Iterator
 
@@ -31,7 +31,7 @@ def test_all_programs_run_in_one_process() -> None:
     assert (failed.rc, failed.err.splitlines()[-1]) == (1, "ZeroDivisionError: division by zero")
 
 
-def test_a_command_without_a_process_has_its_own_result() -> None:
+def test_a_command_that_starts_no_interpreter_returns_its_own_result() -> None:
     assert begin("echo no-python; echo why >&2; exit 3") == ssh.Answer("web1", 3, "no-python\n", "why\n")
     assert sessions.run(NODE, PID).out == "a new process"
 

@@ -70,7 +70,7 @@ def test_the_receiver_ends_if_rsyslog_ends(monkeypatch: pytest.MonkeyPatch) -> N
 
 
 def test_an_rsyslog_that_could_not_bind_is_restarted(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Such an rsyslog runs without its port, so the nodes would fill their queues, and no alert would fire."""
+    """Otherwise rsyslog would keep running without its port: the nodes' queues would fill up with no alert."""
     process, notifications = rsyslog.Rsyslog("x.conf"), []
     starts: list[int] = []
 
@@ -123,7 +123,7 @@ def weighed(tmp_path: Path) -> Callable[..., Path]:
 
 
 def keeping(folder: Path, most: int) -> Any:
-    """Return stored logs with a limit in KiB."""
+    """Return stored logs whose total size is limited to `most` KiB."""
     return StoredLogs({str(folder / "logs"): 30, str(folder / "security"): 180}, most * 1024)
 
 

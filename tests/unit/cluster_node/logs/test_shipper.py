@@ -102,7 +102,7 @@ def folder(tmp_path: Path) -> Folder:
     return Folder(tmp_path)
 
 
-def test_every_line_is_read_once_over_rotation_and_compression(folder: Folder) -> None:
+def test_every_line_is_read_once_despite_rotation_and_compression(folder: Folder) -> None:
     folder.write(1, 2)
     assert folder.numbers() == [1, 2]
     assert folder.numbers() == []
@@ -280,7 +280,7 @@ def serving(kind: str, folder: Path, wanted: str = "", *tls: str, port: int = 0)
 
 
 class Shipper:
-    """A shipper for a directory, whose steps the test runs."""
+    """A shipper for a directory. The test triggers each batch itself."""
 
     def __init__(self, kind: str, folder: Folder, state: Path, port: int = 1, **changed: str) -> None:
         settings = {
@@ -305,7 +305,7 @@ class Shipper:
         self.shipping.begin()
 
     def turns(self, most: int = 20) -> None:
-        """Run steps until it waits."""
+        """Send batches until the shipper would pause."""
         assert any(self.shipping.send_batch() for _ in range(most))
 
 
@@ -480,7 +480,7 @@ def test_an_invalid_bulk_response_is_retried(code: int, text: str) -> None:
 @pytest.mark.parametrize(
     ("code", "text"), [(400, "unmarshal error"), (429, ""), (500, "too old"), (401, "no org id")]
 )
-def test_loki_gets_records_again_unless_they_are_invalid(code: int, text: str) -> None:
+def test_records_are_resent_to_loki_unless_they_are_invalid(code: int, text: str) -> None:
     with pytest.raises(endpoint.NotAcceptedError):
         loki.refused({"alone": True}, code, text)
 

@@ -57,8 +57,8 @@ def test_data_after_the_write_position_is_removed(tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize(("sent", "again"), [(0, 0), (1, 1), (30, 8)])
-def test_the_last_sent_record_is_sent_again(tmp_path: Path, sent: int, again: int) -> None:
-    """This includes a record whose text looks like several records, because its length shows where it ends."""
+def test_the_last_sent_records_are_sent_again(tmp_path: Path, sent: int, again: int) -> None:
+    """A record whose text looks like several records counts as one, because its length shows where it ends."""
     rows = [record(b"%d\n>End\n.\n" % number + record(b"forged")) for number in range(40)]
     offset = len(b"".join(rows[:sent]))
     index = queue(tmp_path, {1: b"".join(rows)}, index_content(40 - sent, (1, len(b"".join(rows))), (1, offset)))

@@ -16,9 +16,9 @@ from cluster_node.mariadb import rollback
     ],
     ids=["10.11", "11.8", "fails"],
 )
-def test_exit_codes_of_a_successful_rollback(
+def test_a_successful_rollback_is_recognised_with_exit_code_0_or_1(
     monkeypatch: pytest.MonkeyPatch, code: int, log: str, error: str
 ) -> None:
-    """MariaDB 11.8 also ends a successful rollback with exit code 1."""
+    """MariaDB 11.8 exits with code 1 even after a successful rollback."""
     monkeypatch.setattr(subprocess, "run", lambda words, **_: subprocess.CompletedProcess(words, code, "", log))
     assert rollback.roll_back("/copy") == error

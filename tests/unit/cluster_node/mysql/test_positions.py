@@ -89,7 +89,7 @@ def test_applied_and_received_transactions_are_joined(one: set[int], other: set[
 
 
 @given(st.lists(NUMBERS, min_size=1, max_size=4))
-def test_the_furthest_set_has_all_transactions_or_nodes_have_diverged(sets: list[set[int]]) -> None:
+def test_nodes_have_diverged_unless_one_set_has_all_transactions(sets: list[set[int]]) -> None:
     texts, whole = [written(each) for each in sets], set().union(*sets)
     if whole in sets:
         assert positions.furthest(texts) == texts[sets.index(whole)]
@@ -119,7 +119,7 @@ def test_the_history_until_a_position_is_complete(log: list[int], count: int) ->
     assert {each.server for each in gtid.parse(",".join(earlier))} >= silent
 
 
-def test_other_domains_are_no_part_of_the_history_until_a_position() -> None:
+def test_the_history_until_a_position_excludes_other_domains() -> None:
     assert gtid.history_until("9-1-4,1-1-7,1-2-9", "1-2-9") == ("1-1-7", "1-2-9")
 
 
@@ -131,7 +131,7 @@ def test_other_domains_are_no_part_of_the_history_until_a_position() -> None:
         ("1-1-10,9-1-99", "", True),  # a domain that was not requested
         ("", "1-2-11", True),
         ("", "1-2-12", False),
-        ("", "", True),  # it is empty
+        ("", "", True),  # the logs are empty
     ],
 )
 def test_logs_have_all_transactions_after_a_position(begins: str, first: str, leads: bool) -> None:
@@ -149,7 +149,7 @@ def test_logs_have_all_transactions_after_a_position(begins: str, first: str, le
         ("", None),
     ],
 )
-def test_first_position_of_a_binary_log(text: str, found: tuple[str, str] | None) -> None:
+def test_the_first_position_of_a_binary_log_is_parsed(text: str, found: tuple[str, str] | None) -> None:
     assert logs.first_position(text) == found
 
 

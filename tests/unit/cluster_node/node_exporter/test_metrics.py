@@ -32,7 +32,7 @@ sshd.service      not-found inactive dead    sshd.service
         ("unit_failed", {"unit": "haproxy"}, 1),
         ("unit_failed", {"unit": "old.timer"}, 1),
     ]
-    assert rows("units", [units[1]], monkeypatch, "") == []  # it did not answer
+    assert rows("units", [units[1]], monkeypatch, "") == []  # systemctl did not answer
     stopped = rows("units", [units[1]], monkeypatch, "haproxy.service loaded active running HAProxy\n")
     assert stopped == [("unit_active", {"unit": "ssh", "balances": "no"}, 0)]
 
@@ -51,7 +51,7 @@ def test_a_clock_without_state_is_not_synchronised(
     assert rows("clock", True, monkeypatch, output)[0] == ("clock_synchronised", {}, synchronised)
 
 
-def test_held_virtual_ips(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_each_virtual_ip_is_reported_as_held_or_not(monkeypatch: pytest.MonkeyPatch) -> None:
     output = '[{"addr_info": [{"local": "192.0.2.100"}]}]'
     samples = rows("virtual_ips", ["192.0.2.100", "192.0.2.101"], monkeypatch, output)
     assert [value for _, _, value in samples] == [1, 0]
@@ -136,12 +136,12 @@ def test_a_server_is_up_if_it_gives_the_expected_answer() -> None:
         ({}, {}),
     ],
 )
-def test_metrics_of_a_database_state(state: dict[str, str], expected: dict[str, object]) -> None:
+def test_a_database_state_is_converted_to_metrics(state: dict[str, str], expected: dict[str, object]) -> None:
     assert dict(databases.values(state)) == expected
 
 
 class HealthCheck(http.server.BaseHTTPRequestHandler):
-    """A doorbell that returns the state of a server, which accepts no reads."""
+    """A database health check ("doorbell") that answers 503 and reports stopped replication."""
 
     def do_GET(self) -> None:
         self.send_response(503)
@@ -195,7 +195,7 @@ def test_metrics_are_grouped_by_name() -> None:
 
 
 def metrics_of_files(record: Path, files: dict[Path, bytes], digests: dict[Path, bytes]) -> list[Row]:
-    """Return the metrics of files with these contents, which had other contents after the last run."""
+    """Write `files` and return their metrics. `digests` has the contents that the last run left."""
     for path, content in files.items():
         path.write_bytes(content)
     recorded = {str(path): hashlib.sha256(content).hexdigest() for path, content in digests.items()}
@@ -231,7 +231,7 @@ def test_files_are_checked_after_a_run_and_periodically(tmp_path: Path, monkeypa
         managed_files.update(str(record), str(metrics_file), 60)
         return metrics_file.read_text().split()[-1]
 
-    assert value_after_update(now=0) == "1", "cluster wrote none yet"
+    assert value_after_update(now=0) == "1", "cluster has not written the record yet"
     record.write_text("{}")
     os.utime(record, (1000, 1000))
     assert value_after_update(written=999, now=1001) == "2"
@@ -270,7 +270,7 @@ def test_certificates_are_read_after_a_change_and_periodically(
     )
     monkeypatch.setattr(certificates, "output", lambda *_, **__: "")
     assert '{certificate="web"} 3' in text_after_update(written=touched + 1, now=touched + 1000), (
-        "it took too long"
+        "the command timed out"
     )
     certificate.unlink()
     assert text_after_update(written=touched - 1, now=touched + 2) == ""
@@ -279,7 +279,7 @@ def test_certificates_are_read_after_a_change_and_periodically(
 def test_certificates_that_are_no_longer_listed_are_not_reported(
     monkeypatch: pytest.MonkeyPatch, tmp_path: Path
 ) -> None:
-    """Their files remain, and nobody renews them: their alert would never end."""
+    """Their files remain but are not renewed, so an expiry alert for them would never clear."""
     monkeypatch.setattr(
         certificates,
         "output",

@@ -1,4 +1,4 @@
-"""Changes of the role base on a node, and the problems that it reports."""
+"""The changes that the role `base` makes on a node, and the problems that the role reports."""
 
 import json
 import time
@@ -28,7 +28,7 @@ BLOCK = "# BEGIN cluster lab\n10.0.0.1\tdb1.lab db1\n10.0.0.2\tdb2\n# END cluste
         ),
     ],
 )
-def test_other_lines_of_hosts_remain(before: str, after: str) -> None:
+def test_unrelated_lines_of_etc_hosts_are_kept(before: str, after: str) -> None:
     assert node.merged_hosts(before, HOSTS, "db1", "lab") == after
     assert node.merged_hosts(after, HOSTS, "db1", "lab") == after
 
@@ -40,7 +40,7 @@ def test_a_valid_hostname_is_not_changed(current: str, after: str) -> None:
     assert node.own_hostname(current, "db1", HOSTS) == after
 
 
-def test_repositories_that_cluster_has_added() -> None:
+def test_only_repositories_added_by_cluster_are_listed() -> None:
     assert node.repositories(["debian.sources", "cluster-mysql.sources", ".cluster-xcluster-a.sources"]) == [
         "mysql"
     ]
@@ -84,7 +84,7 @@ def test_a_full_disk_is_reported() -> None:
         ("net/ipv4/conf/eth0.1/arp_ignore", "net/ipv4/conf/eth0.1/arp_ignore"),
     ],
 )
-def test_path_of_a_kernel_setting(key: str, path: str) -> None:
+def test_a_sysctl_key_is_converted_to_its_path(key: str, path: str) -> None:
     assert node.sysctl_path(key) == f"/proc/sys/{path}"
 
 

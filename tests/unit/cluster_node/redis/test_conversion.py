@@ -18,7 +18,7 @@ OLD, NEW = b"REDIS0012" + DATA + b"checksum", b"REDIS0011" + DATA + bytes(8)
 
 
 def test_all_snapshots_get_the_version_that_valkey_knows(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    """The log of writes begins with a snapshot, too."""
+    """The append-only file begins with a snapshot, so it must be converted too."""
     monkeypatch.setattr(conversion.pwd, "getpwnam", lambda _: pwd.getpwuid(os.getuid()))
     state = tmp_path / "sessions"
     paths = [state / "dump.rdb", state / "appendonlydir/appendonly.aof.1.base.rdb"]

@@ -1,4 +1,4 @@
-"""A snapshot waits for another process of the server, and reports any other error at once."""
+"""Saving a snapshot is retried while the server runs a child process. Other errors are reported at once."""
 
 import pytest
 

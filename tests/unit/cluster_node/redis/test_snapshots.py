@@ -1,4 +1,4 @@
-"""Snapshots of a cache, and the values that a test compares."""
+"""Snapshots of a cache, and the sampled values that a restore test compares."""
 
 import os
 import pwd

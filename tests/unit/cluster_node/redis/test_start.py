@@ -55,7 +55,7 @@ def test_a_primary_does_not_start_without_a_majority(monkeypatch: pytest.MonkeyP
         chosen(monkeypatch, tmp_path, [C1], synced=True)
 
 
-def test_a_server_starts_without_sentinels(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
+def test_a_server_starts_even_if_no_sentinel_answers(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
     """All nodes are new, or all of them start at the same time."""
     assert chosen(monkeypatch, tmp_path, [""], synced=False) == "appendonly yes\n"
 
@@ -78,7 +78,7 @@ def test_a_primary_waits_for_its_replicas_if_no_sentinel_answers(
         ((ConnectionRefusedError(), ConnectionRefusedError()), False, []),
     ],
 )
-def test_which_replicas_without_an_answer_are_awaited(
+def test_a_silent_replica_is_awaited_only_if_it_could_have_newer_data(
     monkeypatch: pytest.MonkeyPatch, errors: tuple[Exception, ...], sentinel: bool, awaited: list[str]
 ) -> None:
     def failing(_: Settings, address: str) -> Server:

@@ -1,4 +1,4 @@
-"""A node whose settings and files are below a directory of the test."""
+"""A node whose settings and files are in the test's temporary directory."""
 
 import json
 from collections.abc import Callable
@@ -25,7 +25,7 @@ SETTINGS = {
 
 @pytest.fixture
 def node(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> Node:
-    """Return a function that lets a server run on the node. The keywords replace settings."""
+    """Return a function that puts a fake server on the node. Its keyword arguments override settings."""
     monkeypatch.setattr(settings, "SETTINGS_FILE", str(tmp_path / "replication.json"))
     for name in ("DATA", "HELD", "NO_REPLICATION", "RUN"):
         monkeypatch.setattr(paths, name, str(tmp_path / name.lower()))

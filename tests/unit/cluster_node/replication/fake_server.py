@@ -1,4 +1,4 @@
-"""A replica without a server: it keeps its replication threads, and records statements."""
+"""A fake replica that tracks the state of its replication threads, and records statements."""
 
 from typing import Any
 
@@ -17,8 +17,8 @@ class Server:
 
     Attributes:
         position: The result of every query for a single value.
-        received: The position up to which it received changes. Several values are returned one per query of the
-            state.
+        received: The position up to which the replica received changes. If there are several values, each status
+            query returns the next one.
         executed: All statements that changed something.
     """
 

@@ -31,7 +31,7 @@ def test_the_delay_changes_only_if_it_is_outdated(
 
 
 @both_engines
-def test_a_delayed_replica_is_healthy_before_it_applied_everything(
+def test_a_delayed_replica_is_healthy_even_with_unapplied_changes(
     node: Node, monkeypatch: pytest.MonkeyPatch, engine: str
 ) -> None:
     monkeypatch.setattr(type(ENGINES[engine]), "wait_until_applied", lambda *_: False)

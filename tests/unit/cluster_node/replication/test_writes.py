@@ -37,7 +37,7 @@ def test_writes_continue_if_they_cannot_be_stopped(
 
 
 def test_a_former_primary_reports_its_position(node: Node, monkeypatch: pytest.MonkeyPatch) -> None:
-    """It has no source until it rejoins, and a failover still compares it."""
+    """A former primary has no source until it rejoins, but a failover must still compare its position."""
     node(Server(position="7-1-2"))
     monkeypatch.setattr(type(writes.engine()), "replica_status", lambda *_: None)
     assert follow.stop_receiving() == {"received": "", "position": "7-1-2"}

@@ -7,7 +7,7 @@ import pytest
 from cluster_node.share_mounts import mount_points
 
 
-def test_existing_files_are_named(tmp_path: Path) -> None:
+def test_files_that_the_share_would_hide_are_reported(tmp_path: Path) -> None:
     assert mount_points.problem(f"{tmp_path}/new", "uploads") == ""
     assert mount_points.problem(str(tmp_path), "uploads") == ""
     for name in ("a", "b", "c", "d", "e"):
@@ -24,7 +24,7 @@ def test_links_are_refused(tmp_path: Path) -> None:
     assert mount_points.problem(f"{tmp_path}/link", "uploads").endswith(f"(use {tmp_path}/real)")
 
 
-def test_only_the_share_itself_can_be_mounted_there(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_path_where_something_else_is_mounted_is_refused(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(mount_points, "sources", lambda: {"/srv/a": "10.0.0.11:/uploads", "/srv/b": "/dev/sdb1"})
     assert mount_points.problem("/srv/a", "uploads") == ""
     assert mount_points.problem("/srv/a", "mail").startswith(

@@ -1,7 +1,7 @@
 """The controllers of two sites and a witness, on simulated servers and a simulated network.
 
-The seeded series cuts links, restarts sites and moves the writes. It checks after every step that at most one site
-takes writes, and at the end that both sites have the same data.
+The randomised test cuts links, restarts sites and switches the active site. It checks after every step that at
+most one site takes writes, and at the end that both sites have the same data.
 """
 
 import random
@@ -65,9 +65,9 @@ class Node:
 
 
 class World:
-    """Both sites. It stands in for the engine, and lets the module `store` act on the node that is being checked.
+    """A simulation of both sites. It stands in for the engine, and redirects `store` to the node being checked.
 
-    `primaries` has the only node of each site that may write. It is empty for Galera.
+    `primaries` maps each site to its only node that is allowed to write. The mapping is empty for Galera.
     """
 
     fence = "/nonexistent"
@@ -243,7 +243,7 @@ def world(monkeypatch, request):
     return paired(monkeypatch, with_primaries=request.param)
 
 
-def test_the_source_is_a_replica_also_after_an_election(monkeypatch):
+def test_the_other_site_replicates_from_a_replica_even_after_an_election(monkeypatch):
     world, chance = paired(monkeypatch, with_primaries=True), random.Random(1)
     for site in ["east", "west"] * 5:
         world.elect(site, chance)
@@ -286,7 +286,7 @@ def test_the_active_site_needs_the_witness_or_the_other_site(world, cut, writabl
     assert world.is_same()
 
 
-def test_a_site_with_writes_of_its_own_does_not_follow(world):
+def test_a_diverged_site_does_not_replicate_from_the_active_site(world):
     world.cut = {"east"}
     world.promote("west")
     world.cut = set()

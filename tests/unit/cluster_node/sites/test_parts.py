@@ -30,11 +30,11 @@ def node(history, sequence, **ancestors):
     ],
     ids=["behind", "at the fork", "past the fork", "two histories behind", "reopened alone", "unrelated"],
 )
-def test_histories_show_where_two_sites_parted(own, source, same_line, common):
+def test_histories_show_where_two_sites_diverged(own, source, same_line, common):
     assert (is_same_line(own, source), last_common(own, source)) == (same_line, common)
 
 
-def test_a_state_survives_json_with_keys_of_a_newer_release():
+def test_unknown_keys_of_a_newer_release_are_ignored_in_a_state():
     state = NodeState("n", "s", members=("n",), history=History("a", "s", "g"), receiver=Receiver("m", True, True))
     assert NodeState.from_json(asdict(state) | {"members": ["n"], "newer": 1}) == state
 
@@ -66,7 +66,7 @@ def test_only_a_newer_record_is_stored(tmp_path, monkeypatch):
     assert store.read_record("main") == Record("main-west", term=1, step=1, alone=False)
 
 
-def test_the_health_check_ends_with_the_permit(tmp_path, monkeypatch):
+def test_an_expired_permit_fails_the_write_check_but_not_the_read_check(tmp_path, monkeypatch):
     monkeypatch.setattr(site_permit, "PERMIT", str(tmp_path / "permit"))
     assert site_permit.is_permitted("/write")
     site_permit.write_permit(site_permit.clock() - 1, None)

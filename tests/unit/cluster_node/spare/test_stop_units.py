@@ -21,7 +21,7 @@ from cluster_cli.base.node_programs import text_of
         ({"running": False}, 0),
     ],
 )
-def test_only_a_server_without_writes_is_stopped(tmp_path: Path, state: dict[str, Any], code: int) -> None:
+def test_a_server_is_stopped_unless_it_is_the_primary(tmp_path: Path, state: dict[str, Any], code: int) -> None:
     done, log = stop_units(tmp_path, state, 'case "$*" in *mariadb) ;; *) exit 3;; esac')
     assert done.returncode == code, done.stderr
     assert ('["mariadb"]' in done.stdout) == (code == 0)

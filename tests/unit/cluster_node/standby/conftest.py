@@ -1,4 +1,4 @@
-"""A standby whose files are in a directory of the test."""
+"""A standby whose files are in the test's temporary directory."""
 
 from pathlib import Path
 

@@ -21,7 +21,7 @@ def test_the_previous_data_is_kept(home: Path, monkeypatch: pytest.MonkeyPatch) 
     assert [words[1] for words in commands] == ["stop", "start"]
 
 
-def test_units_of_other_databases_are_stopped(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_units_of_unlisted_databases_are_stopped(monkeypatch: pytest.MonkeyPatch) -> None:
     commands = list[tuple[str, ...]]()
     listed = "mariadb@main.service loaded active running\ncluster-standby@old.service loaded active running\n"
     monkeypatch.setattr(units, "read_settings", lambda: {"databases": [{"name": "main"}]})

@@ -1,4 +1,4 @@
-"""The replication of a copy gets its source, and corrections only if necessary."""
+"""A standby copy gets a replication source. Its replication is corrected only if necessary."""
 
 import json
 from dataclasses import replace
@@ -28,7 +28,7 @@ RUNNING = ReplicaStatus("192.0.2.1", 3306, 60, True, "Yes", "Yes", 0, "", "", 60
         (replace(RUNNING, sql="No", sql_error="no such row"), False, []),  # an operator must decide
     ],
 )
-def test_statements_that_correct_the_replication(
+def test_replication_is_corrected_only_if_necessary(
     current: ReplicaStatus | None, held: bool, statements: list[str]
 ) -> None:
     assert follow.corrections(current, 60, held) == statements

@@ -48,11 +48,13 @@ BOTH = nodes(db1=PRIMARY, db2={})
         ("db1", nodes(db1=PRIMARY, db2={"reaches_back": False}), "", "db1"),
         ("", nodes(db1=PRIMARY | {"reaches_back": True}, db2={"reaches_back": False}), "", "db1"),
         ("db2", nodes(db2={"reaches_back": False}), "", "db2"),
-        ("db2", nodes(db1={"position": "7-1-4"}), "", ""),  # it lacks transactions of the copy
-        ("db2", nodes(db1={"history": "7-2-9"}), "", ""),  # its history is different
+        ("db2", nodes(db1={"position": "7-1-4"}), "", ""),  # db1 lacks transactions of the copy
+        ("db2", nodes(db1={"history": "7-2-9"}), "", ""),  # db1 has a different history
     ],
 )
-def test_best_source(current: str, found: Any, avoided: str, best: str) -> None:
+def test_a_healthy_replica_with_all_transactions_is_the_preferred_source(
+    current: str, found: Any, avoided: str, best: str
+) -> None:
     experience = Experience(lambda: 100.0)
     if avoided:
         experience.avoid(ADDRESSES[avoided])

@@ -5,7 +5,7 @@ from pathlib import Path
 from cluster_node.standby import state
 
 
-def test_metrics_of_a_copy(home: Path) -> None:
+def test_metrics_show_whether_a_copy_replicates_and_its_lag(home: Path) -> None:
     state.write_metrics({"running": True, "io": "Yes", "sql": "Yes", "lag": 3600.0}, "main")
     text = (home / "standby.prom").read_text()
     assert 'cluster_standby_follows{database="main"} 1\n' in text

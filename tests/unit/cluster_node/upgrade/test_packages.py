@@ -54,7 +54,9 @@ class Apt:
         return "".join(f"Remv {name} [1.0]\n" for name in self.removed) if words[0] == "apt-get" else "shop libold"
 
 
-def test_a_new_release_does_not_remove_chosen_packages(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_release_upgrade_that_would_remove_manually_installed_packages_is_refused(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
     Apt(monkeypatch, "libold", "python3.11")
     packages.refuse_removals()
     Apt(monkeypatch, "libold", "shop")
@@ -62,7 +64,7 @@ def test_a_new_release_does_not_remove_chosen_packages(monkeypatch: pytest.Monke
         packages.refuse_removals()
 
 
-def test_old_versions_can_be_missing_on_mirrors(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_the_versions_that_mirrors_offer_are_listed(monkeypatch: pytest.MonkeyPatch) -> None:
     Apt(monkeypatch)
     assert packages.versions_on_mirrors(["openssl", "nginx"]) == {("openssl", "3.0.17"), ("nginx", "1.22.1-9")}
     assert packages.versions_on_mirrors([]) == set()
@@ -76,7 +78,7 @@ def test_a_new_release_needs_space(monkeypatch: pytest.MonkeyPatch) -> None:
 
 @pytest.fixture
 def files(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> tuple[Path, Path]:
-    """Return the package sources of a node, and its record of an incomplete release."""
+    """Return the package sources of a node, and the marker file of an unfinished release upgrade."""
     sources, mark = tmp_path / "sources.list", tmp_path / "known/release-upgrade"
     sources.write_text("deb http://mirror bookworm main")
     monkeypatch.setattr(packages, "UNFINISHED", str(mark))
@@ -107,7 +109,7 @@ def test_an_interrupted_upgrade_checks_the_removals_again(
 
 
 def test_a_repeated_request_waits_for_the_first(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    """The first one continues on the node after its connection was lost."""
+    """The first request keeps running on the node after its connection is lost."""
     monkeypatch.setattr(packages, "LOCK", str(tmp_path / "lock"))
     monkeypatch.setattr(sys, "argv", ["-", "{}"])
     ended = Event()
@@ -120,7 +122,9 @@ def test_a_repeated_request_waits_for_the_first(tmp_path: Path, monkeypatch: pyt
     assert ended.wait(10)
 
 
-def test_a_node_records_an_incomplete_release(files: tuple[Path, Path], monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_node_records_an_unfinished_release_upgrade(
+    files: tuple[Path, Path], monkeypatch: pytest.MonkeyPatch
+) -> None:
     sources, mark = files
 
     def fail(_: list[str]) -> None:

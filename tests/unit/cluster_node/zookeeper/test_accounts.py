@@ -59,6 +59,6 @@ def test_an_account_owns_its_keys_until_it_is_removed() -> None:
     assert json.loads(cluster.get(RECORD)[0]) == ["/", "/shop"]
 
 
-def test_the_hash_of_a_password() -> None:
+def test_a_password_is_hashed_as_zookeeper_does() -> None:
     """The example of ZooKeeper's DigestAuthenticationProvider."""
     assert identity("super", "test") == "super:D/InIHSb7yEEbrWz8b9l71RjZJU="

@@ -1,4 +1,4 @@
-"""ZooKeeper members: a node without data replaces another member, or its own lost one."""
+"""ZooKeeper members: a node without data replaces a former member, or rejoins under a new number."""
 
 from pathlib import Path
 
@@ -55,7 +55,7 @@ def test_a_new_node_replaces_a_former_member(cluster: Cluster) -> None:
 def test_an_unreachable_former_member_leaves_before_the_new_one_starts(
     cluster: Cluster, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """It may be the leader, from which the new one could not copy the data."""
+    """The former member might be the leader. The new node could then not reach the leader to copy the data."""
     at_start = []
 
     def start_first(*_: object) -> None:
@@ -80,7 +80,7 @@ def test_former_members_are_removed_together(cluster: Cluster) -> None:
     assert list(cluster.members) == [2, 3, 4]
 
 
-def test_a_change_without_the_right_is_not_repeated(cluster: Cluster) -> None:
+def test_a_change_that_lacks_permission_is_not_retried(cluster: Cluster) -> None:
     cluster.refusals = [NO_RIGHT]
     with pytest.raises(ZooKeeperError, match="refused"):
         membership.trim()

@@ -1,4 +1,4 @@
-"""Snapshots of ZooKeeper: which files they need, and the number of the next leader after a restore."""
+"""Snapshots of ZooKeeper: the files that they need, and the leader epoch after a restore."""
 
 import json
 from pathlib import Path
@@ -9,7 +9,7 @@ from cluster_node.zookeeper import snapshots
 from cluster_node.zookeeper.reporter import text
 
 
-def test_logs_complete_the_last_two_snapshots() -> None:
+def test_the_last_two_snapshots_and_their_logs_are_needed() -> None:
     names = [
         "acceptedEpoch",
         "log.1",
@@ -24,7 +24,7 @@ def test_logs_complete_the_last_two_snapshots() -> None:
 
 
 @pytest.mark.parametrize(("stored", "now"), [(3, 7), (7, 3)])
-def test_a_restored_member_remembers_the_last_leader(
+def test_a_restored_member_gets_an_epoch_above_all_known_ones(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, stored: int, now: int
 ) -> None:
     data, folder = tmp_path / "data", tmp_path / "snapshot"
@@ -44,7 +44,7 @@ def test_a_restored_member_remembers_the_last_leader(
     assert {(restored / "version-2" / name).read_text() for name in snapshots.EPOCHS} == {"17"}
 
 
-def test_metrics() -> None:
+def test_metrics_show_leadership_memory_use_and_majority() -> None:
     found = {"zk_server_state": "leader", "zk_znode_count": "10", "zk_approximate_data_size": str(63 * 2**20)}
     lines = text("flags", 256, found).splitlines()
     assert 'cluster_zookeeper_leader{service="flags"} 1' in lines

@@ -45,7 +45,7 @@ def test_a_failed_run_shows_what_failed() -> None:
 
 
 def test_pending_changes_and_killed_runs_are_marked() -> None:
-    """Pending changes are not shown as made, and a run without an end is marked."""
+    """Pending changes are not shown as applied. A run that never finished is marked "no end"."""
     plan, killed = shown({"code": 3, "verify_passed": 0}, {"code": None, "seconds": None, "changed": 0})[1:3]
     assert "changes pending, 57 changes  root@desk" in plan
     assert "no end" in killed

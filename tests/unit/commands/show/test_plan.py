@@ -21,7 +21,7 @@ ADDED = [
 
 
 def test_the_summary_groups_changes_by_effect() -> None:
-    """A new node is summarized on one screen of 80 columns, services before files."""
+    """The plan for a new node fits on one screen of 80 columns. Services are listed before files."""
     console = Console(file=io.StringIO(), width=80, force_terminal=True, color_system=None)
     console.print(summary(ADDED))
     assert console.file.getvalue().splitlines() == [  # type: ignore[attr-defined]

@@ -79,7 +79,7 @@ def shown(found: dict[str, Any]) -> list[str]:
 
 
 def test_a_healthy_node_is_one_line_of_at_most_80_columns() -> None:
-    """A full stack needs one line per node, and no text is cut."""
+    """A stack with all tiers needs one line per node, and no text is cut."""
     lines = shown(document())
     assert [line.split()[:3] for line in lines[3:10]] == [
         [name, f"10.89.44.{11 + i}", "ok"] for i, name in enumerate(NAMES)
@@ -101,7 +101,7 @@ def test_problems_follow_the_summary() -> None:
     assert next(line for line in lines if line.startswith("web2 ")).endswith("no answer")
 
 
-def test_pending_reboots_are_no_problem_but_shown() -> None:
+def test_pending_reboots_are_shown_but_do_not_make_the_cluster_unhealthy() -> None:
     assert system(Outcome(0, "0.5\n99.1\n 12%\n", ""))["needs_reboot"] is False
     answer = system(Outcome(0, "0.5\n99.1\n 12%\nreboot\n", ""))
     lines = shown(document(web1=answer, web2=answer))
@@ -138,7 +138,7 @@ def test_an_unreachable_server_is_not_in_reserve() -> None:
 
 @pytest.mark.parametrize("width", [20, 40, 80])
 def test_columns_wrap_and_lose_no_word(width: int) -> None:
-    """No width cuts a text, and a last column without room starts on the next line."""
+    """Text is never cut, at any width. If the last column does not fit, it starts on the next line."""
     console = Console(file=io.StringIO(), width=width, force_terminal=True, color_system=None)
     console.print(Columns([("virtual IP 10.89.44.100", GUARANTEE)]))
     text = console.file.getvalue()  # type: ignore[attr-defined]

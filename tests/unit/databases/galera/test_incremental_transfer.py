@@ -29,7 +29,7 @@ def test_the_cache_of_a_node_is_parsed() -> None:
 
 
 def test_a_part_of_the_cache_is_reserved() -> None:
-    """Galera reserves a part of the cache, so a node near its end gets a full copy."""
+    """Galera reserves the oldest part of the cache, so a node that needs this part gets a full copy."""
     assert required_seqno({"db1": cache(1, 50), "db2": cache(3, 51)}) == 1
     assert required_seqno({"db1": cache(1000, 65000)}) == 2000
     assert required_seqno({"db1": cache(1, 2_000_000_000)}) == 1 + (2 << 20)
@@ -64,7 +64,7 @@ def test_a_part_of_the_cache_is_reserved() -> None:
         (RestoredPosition("1-7-9", GROUP, 7), [Cache(GROUP, 1, 9), Cache(OTHER, 1, 9)], "the other nodes are in"),
     ],
 )
-def test_a_node_without_its_next_transactions_is_refused(
+def test_a_node_is_refused_if_no_cache_can_supply_its_next_transactions(
     restored: RestoredPosition, caches: list[Cache], expected: str
 ) -> None:
     found = refusal(restored, {f"db{number}": each for number, each in enumerate(caches, 1)})

@@ -1,4 +1,4 @@
-"""The state of a MySQL group, and the decisions of commands, from the answers of its nodes."""
+"""The state of a MySQL group and the decisions of commands, both derived from the nodes' answers."""
 
 from dataclasses import dataclass, field
 from types import SimpleNamespace
@@ -36,7 +36,7 @@ GOOD = {"db1": "ONLINE/PRIMARY", "db2": "ONLINE", "db3": "ONLINE"}
 
 
 def offline(node: str, has: str = f"{GROUP}:1-9") -> str:
-    """Return a node without a group."""
+    """Return the answer of a node that is not in a group."""
     return answer_of(node, {node: "OFFLINE/-"}, has, read_only=1)
 
 
@@ -50,7 +50,7 @@ def status_of(answers: dict[str, str]) -> dict[str, Any]:
     return described(TOPOLOGY, "main", {node: Outcome(0, text, "") for node, text in answers.items()})
 
 
-def test_one_of_three_nodes_may_fail() -> None:
+def test_a_group_of_three_nodes_tolerates_one_failure() -> None:
     found = status_of(healthy_group())
     assert (found["primary"], found["writable"], found["may_fail"]) == ("db1", True, 1)
     assert found["replicas"]["db2"] == {"running": True, "lag_seconds": 0.0, "behind": 0}
@@ -58,7 +58,7 @@ def test_one_of_three_nodes_may_fail() -> None:
     assert list(problems(TOPOLOGY, {"main": found}, ALL)) == []
 
 
-def test_none_of_two_nodes_may_fail() -> None:
+def test_a_group_of_two_nodes_tolerates_no_failure() -> None:
     two = {"db1": "ONLINE/PRIMARY", "db2": "ONLINE"}
     found = status_of(
         {"db1": answer_of("db1", two), "db2": answer_of("db2", two, read_only=1), "db3": offline("db3")}
@@ -136,7 +136,7 @@ def test_a_group_starts_on_a_node_with_all_transactions() -> None:
     assert any("lacks 2 transactions" in line for line in plan.evidence)
 
 
-def test_a_recovery_without_an_unreachable_node_needs_consent() -> None:
+def test_a_recovery_that_leaves_out_an_unreachable_node_needs_consent() -> None:
     lost = {"db1": offline("db1"), "db2": None, "db3": offline("db3")}
     with pytest.raises(ClusterError, match="db2 did not answer"):
         recover.make_plan(live(lost), ())
@@ -167,7 +167,7 @@ def test_a_running_group_is_not_recovered() -> None:
         recover.make_plan(live(healthy_group()), ())
 
 
-def test_a_node_with_only_missing_transactions_rejoins() -> None:
+def test_a_node_that_is_merely_behind_rejoins_without_a_copy() -> None:
     plan = rejoin.make_plan(live(healthy_group() | {"db3": offline("db3", f"{GROUP}:1-4")}), "db3", clone=False)
     assert (plan.stake, plan.details["copy"]) == ("", False)
 

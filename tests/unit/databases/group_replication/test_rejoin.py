@@ -15,7 +15,7 @@ NODES = {"db1": ROW, "db2": ROW, "db3": {**ROW, "state": "OFFLINE"}}
 
 
 class FakeLive:
-    """A database with a node whose system tables are replaced, or not, by a copy."""
+    """A fake database. `copied` is whether the copy has replaced the node's system tables."""
 
     name = "main"
 

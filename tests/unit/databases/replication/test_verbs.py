@@ -137,13 +137,13 @@ def test_a_failover_promotes_the_replica_that_received_most() -> None:
     assert "cluster rejoin db1" in plan.stake
 
 
-def test_of_equal_replicas_the_one_with_least_to_apply_is_promoted() -> None:
+def test_a_tie_between_replicas_goes_to_the_one_with_least_to_apply() -> None:
     assert (
         failover.make_plan(live(DOWN, orphan(5, received=12), orphan(10, received=12)), None, False).node == "db3"
     )
 
 
-def test_a_failover_without_all_replicas_needs_consent() -> None:
+def test_a_failover_needs_consent_if_a_replica_is_unavailable() -> None:
     for silent in (DOWN, STOPPED, BLANK):
         assert "db3 might have" in refusal(failover.make_plan, live(DOWN, orphan(), silent), None, False)
         plan = failover.make_plan(live(DOWN, orphan(), silent), None, True)
@@ -178,8 +178,8 @@ def test_an_interrupted_failover_is_not_repeated() -> None:
     assert "cluster up" in refusal(failover.make_plan, live(DOWN, promoted, orphan()), None, False)
 
 
-def test_a_former_primary_that_did_not_rejoin_is_not_promoted_without_the_later_writes() -> None:
-    """MariaDB uses the sequence numbers of lost transactions again, so the highest number proves nothing."""
+def test_a_former_primary_that_lacks_later_writes_is_not_promoted() -> None:
+    """MariaDB reuses the sequence numbers of lost transactions, so the highest number proves nothing."""
     former = {"running": True, "position": "7-1-12", "history": "7-1-12"}
     later = orphan(follows="db2") | {"position": "7-2-11", "history": "7-1-10,7-2-11", "received": "7-2-11"}
     database = live(former, DOWN, later)
@@ -202,7 +202,7 @@ def test_a_failover_warns_if_others_reach_the_old_primary() -> None:
     assert "lb1, db3 still reach it" in plan.stake
 
 
-def test_a_node_that_only_lacks_changes_rejoins_without_a_copy() -> None:
+def test_a_node_that_is_merely_behind_rejoins_without_a_copy() -> None:
     database = live(replica(7, follows=""), primary(9), replica(follows="db2"))
     plan = rejoin.make_plan(database, "db1", False)
     assert (plan.details["copy"], plan.stake) == (False, "")
@@ -219,7 +219,7 @@ def test_changes_that_a_copy_replaces_are_shown() -> None:
     assert "moved aside" in plan.stake
 
 
-def test_a_node_that_its_source_refuses_gets_a_copy() -> None:
+def test_a_node_rejected_by_its_source_gets_a_copy() -> None:
     cut = replica(7, follows="db2", io="No", errno=DIVERGED, error="slave has diverged")
     assert (
         "slave has diverged" in rejoin.make_plan(live(cut, primary(), replica(follows="db2")), "db1", False).stake
@@ -228,7 +228,7 @@ def test_a_node_that_its_source_refuses_gets_a_copy() -> None:
 
 @pytest.mark.parametrize("dry", [True, False])
 def test_a_stopped_server_starts_only_under_the_lock(monkeypatch: pytest.MonkeyPatch, dry: bool) -> None:
-    """A dry run changes nothing: the start of a former MySQL primary commits unacknowledged writes."""
+    """A dry run starts no server, because starting a former MySQL primary commits unacknowledged writes."""
     database = live(STOPPED, primary(), replica(follows="db2"))
     did, answers = cast("FakeDatabase", database).did, cast("FakeDatabase", database).answers
 

@@ -1,4 +1,4 @@
-"""One run at a time, also from several control machines. The node is a file here."""
+"""Only one run at a time is allowed, even from several control machines. A file stands in for the node."""
 
 import subprocess
 import sys
@@ -32,7 +32,7 @@ def clock(monkeypatch: pytest.MonkeyPatch) -> SimpleNamespace:
 
 @pytest.fixture
 def ask(tmp_path: Path) -> Ask:
-    """Return the answer of the node."""
+    """Return a function that sends a request to the node and returns its answer."""
 
     def asked(action: str, run: str, control: str, **more: Any) -> dict[str, Any]:
         request = {
@@ -63,13 +63,13 @@ def test_a_second_machine_is_refused_until_the_lease_ends(ask: Ask, clock: Simpl
 
 
 def test_the_same_machine_takes_over_at_once(ask: Ask, clock: SimpleNamespace) -> None:  # noqa: ARG001
-    """A killed run does not block its own account, because the local lock shows that it has ended."""
+    """A killed run does not block the same user on the same machine: the local lock shows that it has ended."""
     ask("take", "one", "a")
     assert ask("take", "two", "a") == {"state": "held", "interrupted": "one", "remaining": []}
 
 
 def test_status_finds_the_run_at_work(ask: Ask, tmp_path: Path, clock: SimpleNamespace) -> None:
-    """It reads the file and the uptime, and ignores an expired lease."""
+    """`cluster status` reads the lock file and the uptime, and ignores an expired lease."""
     ask("take", "one", "a")
     text = (tmp_path / "node.json").read_text()
     assert at_work(["", "1.5\n", f"{clock.now + 40}\n{text}"]) == {**OWNER, "seconds": 40}
@@ -86,14 +86,14 @@ def test_nothing_is_left_on_the_node(ask: Ask, tmp_path: Path) -> None:
     assert list(tmp_path.iterdir()) == []
 
 
-def test_a_lock_that_is_gone_is_taken_again_only_in_time(ask: Ask) -> None:
-    """A restarted node has no lock. After a suspension, another run may have used the node."""
+def test_a_vanished_lock_is_taken_again_only_before_the_lease_expires(ask: Ask) -> None:
+    """A reboot removes the lock. But once the lease has expired, another run might have used the node."""
     assert ask("renew", "one", "a", again=False)["state"] == "absent"
     assert ask("renew", "one", "a", again=True)["state"] == "held"
 
 
 def test_remaining_processes_of_a_killed_run_are_named_and_ended(ask: Ask) -> None:
-    """Its processes are found by their environment. Other processes continue."""
+    """The run's processes are recognised by their environment. Other processes continue."""
     ask("take", "one", "a")
     words = ["sleep", "300"]
     own = subprocess.Popen(words, env={program.MARK: "one"})
@@ -110,7 +110,7 @@ def test_remaining_processes_of_a_killed_run_are_named_and_ended(ask: Ask) -> No
 
 @pytest.fixture
 def machine(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[Callable[[str], Lease]]:
-    """Return runs of several control machines, by name, on a node that is this machine's Python."""
+    """Return a function that begins a run on a named control machine. Local Python stands in for the node."""
 
     def run(host: Host, _command: str, *, stdin: str, **_: object) -> Answer:
         text = stdin.replace(program.LOCK_FILE, str(tmp_path / "node.json"))

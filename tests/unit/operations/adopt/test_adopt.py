@@ -1,4 +1,4 @@
-"""The whole topology of two machines that share an address."""
+"""The topology that `cluster adopt` derives from two machines that share a virtual IP."""
 
 from dataclasses import replace
 from typing import Any
@@ -30,7 +30,7 @@ vrrp_instance VI_1 {
 
 
 def machine(number: int, haproxy: str = HAPROXY, keepalived: str = KEEPALIVED, nginx: str = "") -> Machine:
-    """Return a machine of the pair, which also runs another program. With `nginx`, nginx replaces haproxy."""
+    """Return one machine of the pair. It runs haproxy (or nginx, if given) and an unrelated service."""
     address, other = (
         f"10.0.0.{number}",
         {"protocol": "tcp", "port": 9000, "address": "", "process": "x", "unit": "x"},
@@ -95,7 +95,9 @@ def test_two_machines_with_one_host_name_are_refused(monkeypatch: pytest.MonkeyP
         adopted(monkeypatch, machine(11), replace(machine(11), destination="10.0.0.12"))
 
 
-def test_ports_of_other_services_are_found_in_an_invalid_topology(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_ports_of_other_services_are_found_even_if_the_topology_is_invalid(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
     wrong = HAPROXY.replace("check", "check weight 9999")
     found = adopted(monkeypatch, machine(11, wrong), machine(12, wrong))
     assert "weight" in found.problems[0]

@@ -14,14 +14,14 @@ def machine(name: str, schemas: dict[str, int] | None = None, **replication: Any
     return Machine(name, {}, {"name": name}, {}, {"schemas": schemas or {}}, found)
 
 
-def test_a_primary_with_its_replica() -> None:
+def test_a_primary_and_its_replica_get_a_suggested_entry() -> None:
     text = described([machine("db1", {"shop": 1}), machine("db2", sources=["10.0.0.1"])], NODES)
     assert "#   db1: MariaDB 11.8.2, takes writes; schemas: shop\n" in text
     assert "#   db2: MariaDB 11.8.2, replica of db1\n" in text
     assert text.endswith("# databases:\n#   db1: {engine: mariadb, mode: replication, nodes: [db1, db2]}\n")
 
 
-def test_servers_without_one_primary_get_no_entry() -> None:
+def test_servers_without_a_single_primary_get_no_entry() -> None:
     both = [machine("db1", sources=["db2"]), machine("db2", sources=["10.0.0.1"]), machine("alone")]
     assert "# databases:" not in described(both, NODES)
     assert [row.source.node for row in not_managed([*both, machine("web1", version="")])] == [
@@ -31,7 +31,7 @@ def test_servers_without_one_primary_get_no_entry() -> None:
     ]
 
 
-def test_a_galera_cluster() -> None:
+def test_a_galera_cluster_is_described_and_its_transfer_ports_stay_open() -> None:
     machines = [machine(f"db{number}", cluster="1-2-3") for number in (1, 2, 3)]
     assert "#   db1, db2, db3: MariaDB 11.8.2 with Galera\n" in described(machines, NODES)
     ports = joining_ports(machines, "10.0.0.0/24")
@@ -40,5 +40,5 @@ def test_a_galera_cluster() -> None:
     ]
 
 
-def test_a_machine_without_a_server() -> None:
+def test_a_machine_without_a_database_server_gets_no_comment() -> None:
     assert described([machine("web1", version="")], NODES) == ""

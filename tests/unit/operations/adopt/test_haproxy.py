@@ -1,4 +1,4 @@
-"""haproxy as people configure it, as a load balancer of a topology."""
+"""Typical haproxy configurations are translated to a load balancer of a topology."""
 
 from typing import Any
 
@@ -49,7 +49,7 @@ def test_comments_tabs_and_several_files_are_read() -> None:
     assert balancer.left == []
 
 
-def test_ports_addresses_and_a_redirect_to_https() -> None:
+def test_each_port_becomes_a_frontend_and_http_redirects_to_https() -> None:
     text = (
         "frontend web\n  bind 10.0.0.100:80\n  bind 10.0.0.100:443 ssl crt /etc/haproxy/certs/shop.pem alpn h2\n"
         "  http-request redirect scheme https code 301 unless { ssl_fc }\n  default_backend app\n"
@@ -87,7 +87,7 @@ def test_other_conditions_are_copied_as_lines(condition: str) -> None:
     assert front["config"].splitlines()[-1] == f"use_backend app if {condition}"
 
 
-def test_servers_with_their_parameters() -> None:
+def test_servers_keep_their_parameters() -> None:
     text = (
         "  default-server inter 1s fall 2\n  server one 10.0.0.21:3000 check weight 5 maxconn 9\n"
         "  server two app.example.net:3001 check backup\n"

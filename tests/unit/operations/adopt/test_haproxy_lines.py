@@ -1,4 +1,4 @@
-"""No haproxy line disappears: each is in the topology, is covered, or is in the list for the user."""
+"""No haproxy line disappears: each is in the topology, is set by the cluster anyway, or is listed for the user."""
 
 import pytest
 
@@ -12,7 +12,7 @@ TLS = "  bind *:80\n  bind *:443 ssl crt /etc/haproxy/certs/shop.pem\n"
 def result(
     monkeypatch: pytest.MonkeyPatch, web: str = "  bind *:80", defaults: str = "", app: str = "", more: str = ""
 ) -> tuple[str, list[str]]:
-    """Return the topology and the list for a configuration with these lines."""
+    """Adopt a configuration with these lines. Return the topology and the lines listed for the user."""
     text = SITE.format(defaults=defaults, web=web) + BACKEND.format(app=app) + more
     shared = KEEPALIVED.replace("10.0.0.100/24", "10.0.0.100/24\n10.0.0.101/24\n")
     found = adopted(monkeypatch, machine(11, text, shared), machine(12, text, shared))
@@ -112,7 +112,7 @@ def test_a_copied_line_with_a_secret_is_listed(monkeypatch: pytest.MonkeyPatch) 
     assert "Z2VoZWlt" not in str(left)
 
 
-def test_settings_of_the_process(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_global_settings_are_copied_or_listed(monkeypatch: pytest.MonkeyPatch) -> None:
     lines = "global\n  log 10.0.0.9:514 local0\n  chroot /srv\n  daemon\n  tune.bufsize 32768\n"
     text, left = result(monkeypatch, more=lines)
     assert "log 10.0.0.9:514 local0\n" in text
@@ -120,7 +120,7 @@ def test_settings_of_the_process(monkeypatch: pytest.MonkeyPatch) -> None:
     assert [row.partition(":")[0] for row in left] == ["log 10.0.0.9", "chroot /srv"]
 
 
-def test_backends_that_a_map_names_keep_their_names(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_backends_selected_by_a_map_keep_their_names(monkeypatch: pytest.MonkeyPatch) -> None:
     line = "use_backend %[req.hdr(host),lower,map(/etc/haproxy/hosts.map,app)]"
     text, _ = result(monkeypatch, f"  bind *:80\n  {line}", more="backend Shop_2\n  server a 10.0.0.22:80\n")
     assert line in text

@@ -1,4 +1,4 @@
-"""keepalived as people configure it, as virtual IPs of a topology."""
+"""Typical keepalived configurations are translated to virtual IPs of a topology."""
 
 from ipaddress import IPv4Network
 
@@ -40,7 +40,7 @@ def test_the_node_with_the_highest_priority_is_preferred() -> None:
     ]
 
 
-def test_own_conditions_of_a_failover_are_listed() -> None:
+def test_custom_failover_conditions_are_listed() -> None:
     text = TEXT.replace("/usr/bin/killall -0 haproxy", "/usr/local/bin/gateway-answers")
     text = text.replace("global_defs {", "global_defs { notification_email { ops@example.com }\n")
     text = text.replace("10.0.0.101", "10.0.0.101 label eth0:1").replace("PRIORITY", "100")

@@ -1,4 +1,4 @@
-"""nginx as people configure it, as a load balancer of a topology."""
+"""Typical nginx configurations are translated to a load balancer of a topology."""
 
 from typing import Any
 

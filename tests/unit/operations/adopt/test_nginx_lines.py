@@ -1,4 +1,4 @@
-"""No nginx directive disappears: each is in the topology, is covered, or is in the list for the user."""
+"""No nginx directive is lost: each is in the topology, is set by the cluster anyway, or is listed for the user."""
 
 import pytest
 
@@ -21,7 +21,7 @@ def site(name: str = "one.example.com", lines: str = "", inner: str = "") -> str
 def result(
     monkeypatch: pytest.MonkeyPatch, *servers: str, http: str = "", main: str = ""
 ) -> tuple[str, list[str]]:
-    """Return the topology and the list for these servers."""
+    """Adopt these servers. Return the topology and the directives listed for the user."""
     text = MAIN.format(main=main, http=http, servers="\n".join(servers or [site()]))
     found = adopted(monkeypatch, machine(11, nginx=text), machine(12, nginx=text))
     assert found.problems == ()
@@ -91,7 +91,7 @@ def test_lines_of_locations_stay(monkeypatch: pytest.MonkeyPatch, inner: str, ex
     assert expected in result(monkeypatch, http=inner)[0]
 
 
-def test_rules_of_a_path_keep_their_extent(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_rules_of_a_location_still_apply_to_the_same_paths(monkeypatch: pytest.MonkeyPatch) -> None:
     admin = "location /admin { deny all; proxy_pass http://app; }"
     text, left = result(monkeypatch, site(lines=admin))
     assert "location /admin {" in text
@@ -114,7 +114,7 @@ def test_an_upstream_with_another_algorithm_is_copied(monkeypatch: pytest.Monkey
     assert "hash $request_uri;" in text
 
 
-def test_upstreams_that_a_map_names_are_copied(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_upstreams_selected_by_a_map_are_copied(monkeypatch: pytest.MonkeyPatch) -> None:
     choice = "map $host $target { default shop; }\nupstream shop { server 10.0.0.22:80; }"
     text, _ = result(monkeypatch, site().replace("//app", "//$target"), http=choice)
     assert "upstream shop {" in text

@@ -1,4 +1,4 @@
-"""A model of a node whose data is replaced, and of a control machine that may be killed."""
+"""A model of a node whose data is replaced, and of a control machine that can be killed at any point."""
 
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass

@@ -1,4 +1,4 @@
-"""The cluster's own files in backups: equal files give equal bytes, and backup nodes cannot read them."""
+"""The cluster's own files in backups: equal files give an identical archive, which backup nodes cannot read."""
 
 import stat
 from dataclasses import replace

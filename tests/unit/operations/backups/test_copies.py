@@ -50,7 +50,7 @@ def test_the_program_for_nodes_is_valid_with_any_text() -> None:
 
 @pytest.fixture
 def node(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> Path:
-    """A node that returns the files of a cluster. Return the directory of the new control machine."""
+    """Fake a node that returns the files of a cluster. Return the directory of the new control machine."""
     for name in ("XDG_STATE_HOME", "XDG_CONFIG_HOME"):
         monkeypatch.setenv(name, str(tmp_path / name))
     topology = b"name: far\nnetwork: {subnet: 10.0.0.0/24}\nnodes: {n1: {address: 10.0.0.11}}\n"

@@ -1,4 +1,4 @@
-"""Dumps: options, source, command, and a file only after success."""
+"""Dumps: their options, source node and command. The dump file appears only after success."""
 
 import io
 import os
@@ -42,7 +42,7 @@ class DatabaseWithTopology(FakeDatabase):
     """A database with its topology.
 
     Attributes:
-        clients: The number of application connections of each server. A server that is missing does not answer.
+        clients: The number of application connections of each server. Unlisted servers do not answer.
     """
 
     workspace: Any = field(default_factory=lambda: SimpleNamespace(topology=TOPOLOGY))
@@ -114,7 +114,9 @@ def test_a_node_that_cannot_be_dumped_is_refused_with_the_reason() -> None:
         ((), ("shop.items", "shop.orders"), (("shop",), ("shop.items", "shop.orders"))),
     ],
 )
-def test_selected_tables(schemas: tuple[str, ...], tables: tuple[str, ...], expected: object) -> None:
+def test_the_options_select_schemas_and_tables(
+    schemas: tuple[str, ...], tables: tuple[str, ...], expected: object
+) -> None:
     assert selected_tables(TABLES, schemas, tables) == expected
 
 
@@ -167,7 +169,7 @@ def test_the_dump_command_is_consistent_and_has_no_password() -> None:
     ]
 
 
-def test_the_command_that_loads_a_dump() -> None:
+def test_the_suggested_load_command_pipes_the_dump_into_db_shell() -> None:
     file = Path("/d/my dump.sql.gz")
     assert load_command(file, "main", (), "shop") == "zcat '/d/my dump.sql.gz' | cluster db shell main -C shop"
     words = load_command(Path("/d/t.sql.gz"), "main", ("shop",), "")
@@ -222,7 +224,7 @@ def test_the_gtid_position_is_read_from_the_dump(head: bytes, position: str) -> 
 
 
 def dumped(script: str, rate: float | None = None, argv: list[str] | None = None) -> tuple[bytes, Received]:
-    """Run a shell command in place of the engine's, and return the result."""
+    """Run a shell command in place of the engine's dump program, and return the result."""
     file, words = io.BytesIO(), ["sh", "-c", script]
     seen = receive(argv or LOCAL, dump_program(words, rate), file, lambda _sql, _packed: None)
     return zlib.decompress(file.getvalue(), 31), seen
@@ -276,7 +278,7 @@ def test_an_invalid_stream_is_an_error(script: str, why: str, code: Exit) -> Non
     assert raised.value.code == code
 
 
-def test_a_missing_program_is_no_error_of_the_file(tmp_path: Path) -> None:
+def test_a_missing_program_is_not_reported_as_a_write_error(tmp_path: Path) -> None:
     with pytest.raises(ClusterError, match="no-ssh cannot be started"), atomic_file(tmp_path / "x.sql.gz") as file:
         receive(["no-ssh"], "", file, lambda _sql, _packed: None)
 

@@ -6,7 +6,7 @@ from cluster_node.mysql.gtid_sets import GtidSet
 A, B = "3e11fa47-71ca-11e1-9e33-c80aa9429562", "99999999-2222-3333-4444-555555555555"
 
 
-def test_new_gtids_start_at_a_full_million_with_a_large_gap() -> None:
+def test_new_gtids_start_at_a_multiple_of_a_million_after_a_large_gap() -> None:
     assert [gtid_numbers.next_free_number(most) for most in (0, 1, 999_999, 1_000_000)] == [
         2_000_000, 2_000_000, 2_000_000, 3_000_000,
     ]  # fmt: skip

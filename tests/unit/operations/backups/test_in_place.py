@@ -1,4 +1,4 @@
-"""The record of an unfinished or unconfirmed restore in the answers of nodes."""
+"""The note in which nodes record an unfinished or unconfirmed restore."""
 
 import re
 import time

@@ -1,4 +1,4 @@
-"""A node is restored while the others continue, and the process is killed before and after every event.
+"""One node is restored while the others keep running. The tests kill the restore before and after every event.
 
 The node is a model. tests/e2e/test_backup.py uses real ones.
 """
@@ -65,7 +65,7 @@ class RestoredNode(SingleNode):
         super().forget()
 
     def mode(self) -> Any:
-        """Return the node's answer like cluster_cli/databases/galera/mode.py."""
+        """Return a stand-in for the mode in cluster_cli/databases/galera/mode.py."""
         readmission = SimpleNamespace(
             remaining_changes=self.remaining_changes, carry_out=self.carry_out,
             history=lambda *_: ["1-1-44"], start_again=self.start_again,
@@ -196,7 +196,7 @@ def test_an_undo_continues_after_a_kill_at_any_point(use_model: Any) -> None:
 
 
 @pytest.mark.parametrize(("attribute", "value"), [("can_catch_up", False), ("takes_writes", True)])
-def test_a_node_that_could_not_rejoin_keeps_running(
+def test_a_node_is_not_stopped_if_it_would_be_unable_to_rejoin(
     use_model: Any, monkeypatch: pytest.MonkeyPatch, attribute: str, value: bool
 ) -> None:
     """While data is copied, the node can lose the chance to catch up, or start to take writes."""

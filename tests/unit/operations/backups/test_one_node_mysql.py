@@ -1,4 +1,4 @@
-"""A MySQL node is restored and joins again, and the process is killed before and after every event.
+"""A MySQL node is restored and rejoins. The tests kill the restore before and after every event.
 
 The node and its group are a model. tests/e2e/test_backup_mysql.py uses real ones.
 """
@@ -186,7 +186,7 @@ def test_a_restore_continues_after_a_kill_at_any_point(
 def test_a_restore_continues_after_the_server_was_killed_too(
     use_model: Callable[[RestoredNode], RestoredNode],
 ) -> None:
-    """Settings of the running server are repeated, and the unit that joins the group starts at boot."""
+    """After a reboot, runtime settings must be applied again, and the unit that joins the group has started."""
     for model in killed(use_model, one_node_stages.RESTORE, RestoredNode):
         if model.note and model.note.phase == notes.JOINING and not model.masked:
             model.running, model.threshold = True, CONFIGURED
@@ -201,7 +201,7 @@ def test_a_restore_can_be_undone_after_a_kill_at_any_point(
 ) -> None:
     for model in killed(use_model, one_node_stages.RESTORE, RestoredNode):
         exchanged = bool(model.before)
-        if model.note:  # earlier, no change was made
+        if model.note:  # without a note, the process was killed before the first change
             run_stages(model, one_node_stages.UNDO)
         assert_serves(model, OLD)
         assert not model.incoming
@@ -211,7 +211,7 @@ def test_a_restore_can_be_undone_after_a_kill_at_any_point(
 def test_a_node_does_not_join_if_it_would_get_a_full_copy(
     use_model: Callable[[RestoredNode], RestoredNode],
 ) -> None:
-    """The others deleted binary logs after its server had stopped. It stays outside, and an undo is possible."""
+    """The other nodes purged binary logs after this node stopped. It stays out of the group, and an undo works."""
     model = use_model(RestoredNode())
     run_stages(model, one_node_stages.RESTORE[:2])
     model.purged = f"{GROUP}:1-45"
@@ -293,7 +293,7 @@ def test_the_current_password_is_set(passwords: tuple[str, ...]) -> None:
     assert f"SOURCE_PASSWORD = {text(passwords[0])} FOR CHANNEL" in messages[-1]
 
 
-def test_a_restore_of_an_older_version_continues(use_model: Callable[[RestoredNode], RestoredNode]) -> None:
+def test_a_restore_begun_by_an_older_version_continues(use_model: Callable[[RestoredNode], RestoredNode]) -> None:
     """The record of the unfinished restore has the phase `joining`."""
     model = use_model(RestoredNode(data=NEW, before=OLD, running=False, joins=False, member=False))
     model.note = replace(NOTE, phase=notes.JOINING, to=str(POSITION["gtid"]))
@@ -302,7 +302,7 @@ def test_a_restore_of_an_older_version_continues(use_model: Callable[[RestoredNo
 
 
 def replicas(shows: str, gone: str, did: list[str]) -> Any:
-    """Return a primary, db1, with a GTID set but without the logs of another one, and a replica, db2."""
+    """Return a database with the primary db1 and the replica db2. db1 has executed `shows` and purged `gone`."""
     answer = SimpleNamespace(rc=0, out=f"{gone}\n", err="")
     database = SimpleNamespace(mode="replication", engine="mysql", delayed={})
     return SimpleNamespace(
@@ -367,7 +367,7 @@ def test_a_replica_needs_the_binary_logs_of_its_primary(
 def test_a_running_attempt_to_join_is_awaited(
     monkeypatch: pytest.MonkeyPatch, until: int, joined: bool, asked: int, words: str
 ) -> None:
-    """During the attempt of a killed run, the server accepts no settings. The next run waits for its end."""
+    """The server refuses settings while a join started by a killed run continues, so the next run waits."""
     messages: list[str] = []
 
     def ask(_node: str, sql: str) -> None:

@@ -82,7 +82,7 @@ def lost(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> recovery_sheet.Keys
 
 
 def move(machine: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    """Replace SSH by this machine."""
+    """Switch to another control machine by pointing the XDG directories into `machine`."""
     monkeypatch.setenv("XDG_CONFIG_HOME", str(machine / "config"))
     monkeypatch.setenv("XDG_STATE_HOME", str(machine / "state"))
     monkeypatch.setenv("XDG_RUNTIME_DIR", str(machine / "run"))
@@ -142,7 +142,7 @@ def shell(text: str, stdin: bytes = b"") -> "subprocess.CompletedProcess[bytes]"
 
 @pytest.mark.parametrize("moved", range(6))
 def test_a_repository_is_copied_completely_or_not_at_all(tmp_path: Path, moved: int) -> None:
-    """The move into place can be interrupted. `config`, which makes it a repository, is moved last."""
+    """The move into place can be interrupted. The file `config` marks a repository, so it is moved last."""
     for part in store.PARTS[1:]:
         (tmp_path / "copy" / part).mkdir(parents=True)
     (tmp_path / "copy/config").write_text("c")
@@ -192,9 +192,7 @@ def test_a_copied_repository_belongs_to_the_backup_account(
         assert set(owners) == everything
 
 
-def test_backups_that_wait_for_a_restore_are_not_continued(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
-) -> None:
+def test_no_backup_is_made_while_a_restore_is_pending(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(moved_repository, "WAITING", str(tmp_path))
     moved_repository.refuse_waiting("main")
     (tmp_path / "main").touch()
@@ -217,7 +215,7 @@ FULL, NEXT = row("f", "full", 1, 10, proven=True), row("i", "incremental", 3, 30
 LOG, LAST = row("b1", "binlogs", 2, 20), row("b2", "binlogs", 4, 40)
 
 
-def test_of_equal_positions_the_newest_tested_backup_is_first() -> None:
+def test_the_newest_tested_backup_comes_first_if_positions_are_equal() -> None:
     assert rebuild.restore_points([FULL, LOG, NEXT, LAST], "main") == [("f", "7-1-40"), ("i", "7-1-40")]
     assert rebuild.restore_points([FULL, LOG, NEXT], "main") == [("i", "7-1-30"), ("f", "7-1-20")]
     assert rebuild.restore_points([FULL], "main") == [("f", "7-1-10")]
@@ -248,7 +246,7 @@ class Nodes:
     position: str = "7-1-50"
     note: Note | None = None
     rows: list[dict[str, Any]] = field(default_factory=list)
-    refuses: str = ""  # the copy without later logs
+    refuses: str = ""  # the ID of the backup whose later binary logs are missing
     wishes: list[RestoreRequest] = field(default_factory=list)
     files: list[tuple[str, bool]] = field(default_factory=list)
     freed: list[str] = field(default_factory=list)
@@ -352,7 +350,9 @@ def test_a_database_with_tables_is_not_restored(nodes: tuple[Nodes, rebuild.Rebu
     assert commands.freed == [FREED, FILES_FREED]
 
 
-def test_tables_of_an_application_do_not_pass_for_the_data(nodes: tuple[Nodes, rebuild.Rebuilt]) -> None:
+def test_tables_that_an_application_created_are_not_mistaken_for_restored_data(
+    nodes: tuple[Nodes, rebuild.Rebuilt],
+) -> None:
     commands, rebuilt = nodes
     commands.rows, commands.tables, commands.position = [FULL, LOG, NEXT, LAST], 3, "7-1-5"
     with pytest.raises(ClusterError, match="not the data of its backups") as caught:

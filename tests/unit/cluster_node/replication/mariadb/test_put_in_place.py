@@ -67,7 +67,7 @@ def test_disposable_data_is_deleted(data: Path) -> None:
 
 
 def interrupt(steps: int, monkeypatch: pytest.MonkeyPatch) -> None:
-    """Replace the data, and kill the program after some renamed files, or before its last step."""
+    """Replace the data, and kill the program after `steps` renames, or at the latest before its last step."""
     left, rename = iter(range(steps)), os.rename
 
     def limited(source: str, target: str) -> None:
@@ -86,7 +86,7 @@ def interrupt(steps: int, monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 @pytest.mark.parametrize("steps", range(9))
-def test_an_interruption_keeps_all_data_and_no_server_starts_from_a_part(
+def test_an_interruption_loses_no_data_and_no_server_can_start_from_partial_data(
     data: Path, monkeypatch: pytest.MonkeyPatch, steps: int
 ) -> None:
     interrupt(steps, monkeypatch)

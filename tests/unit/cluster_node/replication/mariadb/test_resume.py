@@ -18,7 +18,7 @@ Restart = Callable[[Server], list[tuple[str, str]]]
 def restart(node: Node, monkeypatch: pytest.MonkeyPatch) -> Restart:
     """Return a function that restarts a replica with a relay log.
 
-    The function returns what the program applies itself, as a list of (position, content of a file).
+    That function returns the relay logs that the program applied directly, as (start position, file content).
     """
     applied: list[tuple[str, str]] = []
     data = Path(paths.DATA)

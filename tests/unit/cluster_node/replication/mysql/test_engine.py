@@ -1,4 +1,4 @@
-"""Statements for MySQL replicas, which deletes its relay log while both threads are stopped."""
+"""Statements for MySQL replicas. MySQL deletes the relay log if the source changes with both threads stopped."""
 
 from cluster_node.replication.engines import ENGINES
 from tests.unit.cluster_node.replication.fake_server import Server
@@ -17,7 +17,7 @@ def test_the_relay_log_is_kept_when_the_delay_changes() -> None:
 
 
 class Watched(Server):
-    """A server that records its threads at each change of the source."""
+    """A server that records the state of both replication threads at each CHANGE statement."""
 
     def execute(self, sql: str, *values: object) -> None:
         super().execute(sql, *values)
