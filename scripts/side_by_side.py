@@ -1,9 +1,9 @@
 """Runs long tests as parallel processes, each with its own log. scripts/molecule and scripts/e2e use it.
 
 The environment variable JOBS is the number of parallel tests, 2 by default.
-This limit applies to both scripts together, which may run at the same time.
-Tests may exceed their time limits on a busy machine, so the script repeats one
-or two failed tests, each without others in parallel, and reports that.
+If both scripts run at the same time, they share this limit.
+Tests can exceed their time limits on a busy machine. So if only one or two
+tests fail, the script reruns each of them alone, and reports those that pass.
 """
 
 import fcntl
@@ -100,7 +100,7 @@ def stop_on_interrupt(end: Callable[[str, subprocess.Popen[str]], None]) -> None
 
 @contextmanager
 def one_place() -> Iterator[None]:
-    """Wait until one of the places is free, and lock it."""
+    """Wait until one of the lock files in PLACES is free, and lock it."""
     while True:
         for path in PLACES:
             with path.open("w") as place:
@@ -115,7 +115,7 @@ def one_place() -> Iterator[None]:
 
 @contextmanager
 def all_places() -> Iterator[None]:
-    """Lock all places, for tests that must not run in parallel with others."""
+    """Lock all files in PLACES, for tests that must not run in parallel with others."""
     with ExitStack() as held:
         for path in PLACES:
             fcntl.flock(held.enter_context(path.open("w")), fcntl.LOCK_EX)
@@ -123,7 +123,7 @@ def all_places() -> Iterator[None]:
 
 
 def all_passed(names: Iterable[str], run: Callable[[str], bool]) -> bool:
-    """Run tests in parallel. Return whether all passed, also in a repetition."""
+    """Run tests in parallel. Return whether every test passed, either at once or when it was rerun."""
     began = time.monotonic()
 
     def run_in_parallel(name: str) -> bool:

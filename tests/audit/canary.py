@@ -12,7 +12,7 @@ from cluster_cli.security.secrets.redact import notations
 PERIOD = 0.05  # seconds between two searches
 OLD = 20  # number of searches after which a process is read less often, to save processor time
 LARGEST = 64 * 1024 * 1024
-# Directories to which programs other than the package manager write.
+# Directories that are written to by programs other than the package manager.
 WRITABLE = ("/etc", "/var", "/root", "/home", "/srv", "/opt", "/run", "/tmp", "/dev/shm", "/usr/local")
 
 
@@ -50,7 +50,7 @@ class Canaries:
 
 
 def is_plain(path: Path) -> bool:
-    """Return whether a path is a readable regular file."""
+    """Return whether a path is a regular file of less than LARGEST bytes."""
     try:
         return path.is_file() and not path.is_symlink() and path.stat().st_size < LARGEST
     except OSError:  # it was removed in the meantime
@@ -101,7 +101,7 @@ class Watch:
 
 
 def shown(path: Path) -> bytes:
-    """Return a file of a process, empty if the process has ended."""
+    """Return the content of a process's file in /proc, or b"" if the process has ended."""
     try:
         return path.read_bytes()
     except OSError:

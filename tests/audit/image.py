@@ -53,14 +53,14 @@ def image(kind: str = "machine", more: Sequence[str] = (), then: str = "") -> Pa
 
     Args:
         kind: The name of the image. A new image replaces older ones of its kind.
-        more: Additional packages, because the machine reaches no package mirror.
+        more: Additional packages to preinstall, because the machine cannot reach a package mirror.
         then: Additional shell commands that finish the image.
     """
     packages, finish = (*PACKAGES, *more), FINISH + then
     name = hashlib.sha256(repr((packages, finish, SUITE)).encode()).hexdigest()[:12]
     folder = cache_dir() / f"{kind}-{name}"
     if not (folder / "base.qcow2").exists():
-        for old in filter(Path.is_dir, cache_dir().glob(f"{kind}-*")):  # lock files have this prefix, too
+        for old in filter(Path.is_dir, cache_dir().glob(f"{kind}-*")):  # skip lock files with this prefix
             shutil.rmtree(old)
         folder.mkdir()
         build(folder, packages, finish)

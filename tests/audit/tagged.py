@@ -1,4 +1,4 @@
-"""Ethernet frames with a VLAN tag (IEEE 802.1Q), built here, because the kernel may not support VLANs."""
+"""Builds and reads Ethernet frames with a VLAN tag (IEEE 802.1Q), because the kernel might not support VLANs."""
 
 import socket
 import struct
@@ -18,7 +18,7 @@ def asked_over_vlan(interface: str, tag: int, target: str, source: str, seconds:
     with wire(interface) as link:
         own = link.getsockname()[
             4
-        ]  # the address of the interface, because a bridge forwards no other frames to it
+        ]  # use the interface's own MAC address; the bridge would not deliver a reply to any other address
         question = struct.pack("!HHBBH", 1, 0x0800, 6, 4, REQUEST) + own + socket.inet_aton(source)
         question += bytes(6) + socket.inet_aton(target)
         header = b"\xff" * 6 + own + struct.pack("!HHH", ETH_P_8021Q, tag, ETH_P_ARP)
@@ -40,7 +40,10 @@ def wire(interface: str) -> Iterator[socket.socket]:
 
 
 def frames(link: socket.socket, seconds: float) -> Iterator[tuple[int, int, bytes]]:
-    """Yield (VLAN id or 0, EtherType, payload) of every frame until the time limit. The kernel removes the tag."""
+    """Yield (VLAN id or 0, EtherType, payload) of every frame until the time limit.
+
+    If the kernel has stripped the tag from a frame, the VLAN id comes from the auxiliary data.
+    """
     deadline = time.monotonic() + seconds
     while (left := deadline - time.monotonic()) > 0:
         link.settimeout(left)

@@ -19,11 +19,11 @@ from tests.audit.labs import both_engines
 from tests.e2e.support.command import Done, cluster
 
 LAB = both_engines("audit-canary", "10.89.68.0/24")
-# Files in which a secret may be in plain text, with access for its service only.
+# Files that are allowed to hold a plain-text secret, with their mode and owner. Only their service can read them.
 ON_NODES = {"/etc/chrony/cluster.keys": "640 root:_chrony"}
 PATIENCE = 1500  # limit in seconds for a command on a busy machine
-ROTATED = ("ntp_key",)  # a rotation is three runs; test_rotation.py rotates another secret
-BROKEN = "/etc/chrony/cluster.keys"  # a directory with the name of the file: the module fails with a traceback
+ROTATED = ("ntp_key",)  # only one, because a rotation takes three runs; test_rotation.py rotates others
+BROKEN = "/etc/chrony/cluster.keys"  # fail() puts a directory here, so that the Ansible module crashes
 
 
 @dataclass
@@ -57,7 +57,7 @@ class Evidence:
         self.texts |= {text for texts in self.secrets.texts().values() for text in texts}
 
     def run(self, what: str, *words: str | Path) -> Done:
-        """Run a command with all its output, and with a separate directory for temporary files."""
+        """Run a `cluster` command with --debug, and with a separate directory for temporary files."""
         self.done[what] = cluster("--debug", *words, env={"TMPDIR": str(self.scratch)}, timeout=PATIENCE)
         self.learn()
         return self.done[what]
@@ -66,7 +66,7 @@ class Evidence:
 @pytest.fixture(scope="module")
 def evidence(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Evidence]:
     """Set up, verify, break and rotate a cluster, while processes are searched."""
-    scratch = tempfile.TemporaryDirectory(prefix="c-")  # short, because it contains sockets
+    scratch = tempfile.TemporaryDirectory(prefix="c-")  # a short path, because socket paths have a length limit
     found = Evidence(tmp_path_factory.mktemp("canary"), Path(scratch.name))
     (found.folder / "topology.yml").write_text(LAB)
     cluster("down", found.folder, "--yes")
@@ -94,7 +94,7 @@ def fail(found: Evidence) -> None:
 
 
 def rotate(found: Evidence, name: str) -> None:
-    """Rotate secrets. The old ones must remain secret."""
+    """Rotate a secret. The tests keep searching for its old value, too."""
     before = found.secrets.get(name)
     found.run(f"rotation of {name}", "secrets", "rotate", name, "-C", found.folder)
     changed = found.secrets.get(name) != before

@@ -1,4 +1,4 @@
-"""Compare the time of a first `up` with all security features and with none, measured in turns."""
+"""Compare the time of a first `up` with all security features and with none. The two kinds of run alternate."""
 
 import json
 import os

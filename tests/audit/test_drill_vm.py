@@ -1,4 +1,4 @@
-"""Faults of `cluster drill` that a lab cannot have: no power, a wrong clock, a full disk, and late packets."""
+"""Faults of `cluster drill` that containers cannot simulate: power loss, wrong clock, full disk, packet delay."""
 
 import json
 import os

@@ -1,4 +1,4 @@
-"""The rules of the role audit in a virtual machine, because containers have no audit subsystem."""
+"""Tests the rules of the `audit` role in a virtual machine, because containers have no audit subsystem."""
 
 import base64
 import os
@@ -39,7 +39,7 @@ def machine(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Machine]:
 
 
 def recorded(machine: Machine, key: str) -> str:
-    """Return the kernel's records with a key."""
+    """Return the kernel's audit records that are tagged with `key`."""
     return machine.ssh(f"ausearch --input-logs -k {key} -i 2>/dev/null", check=False)
 
 

@@ -1,4 +1,4 @@
-"""The role network in a virtual machine: bonds, VLANs, routes, and the rollback of changes.
+"""Tests the `network` role in a virtual machine: bonds, VLANs, routes, and the rollback of changes.
 
 Containers have no bonds or VLANs, cannot lose power, and do not boot a kernel.
 """
@@ -73,11 +73,11 @@ def describe(machine: Machine, *, take_over: bool = True, management: str = RIGH
 
 
 def up(machine: Machine, folder: Path) -> Done:
-    """Run only the stage of the interfaces."""
+    """Run only the `network` stage of `cluster up`."""
     return machine.cluster("up", folder, "--only", "network", "--no-verify", "--plain", "-o", "json")
 
 
-def test_interfaces_of_other_programs_are_refused_before_a_change(machine: Machine) -> None:
+def test_up_fails_and_changes_nothing_if_another_program_manages_an_interface(machine: Machine) -> None:
     before = machine.ssh("ip -brief address; ls -R /etc/systemd/network /etc/network")
     done = up(machine, describe(machine, take_over=False))
     assert done.code == 1, done

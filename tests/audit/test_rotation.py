@@ -1,4 +1,4 @@
-"""Rotations of secrets: under load, and killed."""
+"""Secret rotations that run under load, or are killed halfway."""
 
 import base64
 import http.client
@@ -36,7 +36,7 @@ def secret(stack: Stack, name: str) -> Secret:
 
 
 def opens(address: str, value: str) -> int:
-    """Return the status of the statistics page with a password, 0 for no answer."""
+    """Request the statistics page with the password `value`. Return the HTTP status, or 0 for no response."""
     known = base64.b64encode(f"stats:{value}".encode()).decode()
     connection = http.client.HTTPConnection(address, 8404, timeout=10)
     try:
@@ -81,7 +81,7 @@ class Reader:
             both = (now.value, now.other) if now.step == "use" else (now.value,)
             answers = {(address, place): opens(address, v) for address in PAGES for place, v in enumerate(both)}
             if secret(self.stack, "stats_password").step != now.step:
-                continue  # the rotation continued during the requests
+                continue  # the rotation moved to another step during the requests, so ignore their results
             self.steps.add(now.step)
             self.asked += len(answers)
             self.refused += [f"{now.step}: {where} {code}" for where, code in answers.items() if code != 200]
@@ -100,7 +100,7 @@ def test_a_rotation_refuses_no_client(stack: Stack) -> None:
     assert {opens(address, secret(stack, "stats_password").value) for address in PAGES} == {200}
 
 
-def test_a_killed_rotation_continues_after_an_up(stack: Stack) -> None:
+def test_a_killed_rotation_is_unchanged_by_up_and_can_be_resumed(stack: Stack) -> None:
     before = secret(stack, "ntp_key")
     running = start("secrets", "rotate", "ntp_key", "-C", str(stack.folder))
     wait_for("the second step", lambda: secret(stack, "ntp_key").step == "use", PATIENCE, every=0.5)

@@ -42,7 +42,7 @@ Usages = Mapping[tuple[str, str], Sequence[Usage]]  # by kind and tool
 
 
 def write_topology(folder: Path, weight: int) -> None:
-    """Write the topology with this weight of a web server."""
+    """Write the topology, with `weight` as the weight of web1."""
     (folder / "topology.yml").write_text(TOPOLOGY.replace("WEIGHT", str(weight)))
 
 
@@ -58,10 +58,10 @@ def new_nodes(folder: Path) -> Iterator[None]:
 
 
 def runs_of(tool: Tool, contents: dict[int, Sequence[Content]]) -> Iterator[tuple[str, Usage]]:
-    """Let a tool set up new nodes, and yield each kind of run with its resource use.
+    """Set up new nodes with a tool, and yield each kind of run with its resource use.
 
     Args:
-        contents: What the nodes should have, by the weight of the web server. The first tool fills this in.
+        contents: What the nodes should have, keyed by the weight of web1. The first tool's runs fill this in.
     """
     with new_nodes(tool.folder):
         hosts = Workspace.open(tool.folder).inventory.hosts

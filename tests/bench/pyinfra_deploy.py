@@ -1,4 +1,4 @@
-"""The content of a node for pyinfra: one operation per account, file and unit. pyinfra runs it for each node."""
+"""The deploy script that pyinfra runs for each node. It has one operation per account, file and unit."""
 
 import json
 from collections.abc import Callable

@@ -1,4 +1,4 @@
-"""The compared tools. Each brings the nodes to the given content."""
+"""The compared tools. Each installs the given packages, accounts, files and units on the nodes."""
 
 import json
 import os
@@ -28,7 +28,7 @@ systemctl restart {units}
 
 
 def call(*words: str | Path, cwd: Path = ROOT) -> None:
-    """Run a command without settings for Ansible in the environment. Raises RuntimeError if it fails."""
+    """Run a command with all ANSIBLE_* variables unset. Raises RuntimeError if it fails."""
     environment = {name: value for name, value in os.environ.items() if not name.startswith("ANSIBLE_")}
     command = list(map(str, words))
     done = subprocess.run(command, cwd=cwd, env=environment, capture_output=True, text=True, check=False)
@@ -45,7 +45,7 @@ class Tool:
         self.folder = folder
 
     def prepare(self, contents: Sequence[Content]) -> None:
-        """Write what the tool needs to bring the nodes to this content. This is not measured."""
+        """Write what the tool needs to install `contents` on the nodes. This is not measured."""
 
     def apply(self) -> None:
         """Set up the nodes."""

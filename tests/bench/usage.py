@@ -11,7 +11,7 @@ from cluster_cli.contract.host import Host
 from cluster_cli.nodes import ssh
 
 TICKS = os.sysconf("SC_CLK_TCK")
-# Sums up utime, stime, cutime and cstime of all processes (proc_pid_stat(5)). Ended ones count under PID 1.
+# Sums up utime, stime, cutime and cstime of all processes (proc_pid_stat(5)). PID 1 accounts for exited ones.
 NODE_TICKS = (
     "cat /proc/[0-9]*/stat | awk '{ sub(/.*\\) /, \"\"); sum += $12 + $13 + $14 + $15 } END { print sum }'"
 )

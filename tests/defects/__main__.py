@@ -2,8 +2,9 @@
 
 Usage: make defects [GROUP="e2e first"]. GROUP is the beginning of a group's name, such as `unit` or `molecule`.
 
-All defects of a group are planted at once, except those that hide others. Only the tests that they name run.
-Groups with nodes create labs as `make test` does, so do not run both at the same time.
+All defects of a group are planted at once, except those that would hide others.
+Each defect names a test, and only those tests run.
+Groups with nodes create the same labs as `make test`, so do not run the two commands at the same time.
 
 Exit codes: 0 all defects were caught, 1 one was not, 2 there is no such group.
 """
@@ -30,7 +31,7 @@ def main(wanted: str) -> int:
 
 
 def runs(defects: Iterable[Defect]) -> list[list[Defect]]:
-    """Return the defects that are planted together."""
+    """Split the defects into batches. The defects of a batch are planted together."""
     found: defaultdict[object, list[Defect]] = defaultdict(list)
     for defect in defects:
         found[defect if defect.alone else defect.group].append(defect)

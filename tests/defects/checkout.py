@@ -22,7 +22,7 @@ class Checkout:
     folder: Path
 
     def plant(self, defect: Defect) -> None:
-        """Replace the text of a defect."""
+        """Replace `defect.old` with `defect.new` in the defect's file."""
         path = self.folder / defect.file
         path.write_text(path.read_text().replace(defect.old, defect.new))
 
@@ -44,7 +44,7 @@ class Checkout:
 
 @contextmanager
 def copied() -> Iterator[Checkout]:
-    """Copy the checkout to a temporary directory, with changes that are not committed."""
+    """Copy the checkout to a temporary directory, including uncommitted changes."""
     files = subprocess.run(LISTED, cwd=ROOT, capture_output=True, text=True, check=True).stdout.split("\0")
     with tempfile.TemporaryDirectory(prefix="defects-", ignore_cleanup_errors=True) as name:
         folder = Path(name)

@@ -50,7 +50,7 @@ def scenarios() -> set[str]:
 
 
 def functions_in(file: Path) -> set[str]:
-    """Return the names of the test functions in a file, without those for `make drill`."""
+    """Return the names of the test functions in a file, except those that run only in `make drill`."""
     functions = (each for each in ast.parse(file.read_text()).body if isinstance(each, ast.FunctionDef))
     return {
         each.name

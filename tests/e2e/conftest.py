@@ -66,7 +66,7 @@ class Stack:
         return str(done.stdout)
 
 
-# Directory of labs that stay up after the tests, for the next run. It is for work on one failure, not for CI.
+# Directory of labs that stay up after the tests, so that the next run can reuse them. For debugging, not for CI.
 KEPT = os.environ.get("CLUSTER_LABS")
 FAILURE_CHARACTERS = 4000  # how much of a failure is printed
 LOCKED = 75  # exit code while another run is active
@@ -91,7 +91,7 @@ UP: list[Path] = []  # the labs of this session
 
 
 def remove(folder: Path) -> None:
-    """Remove a lab, after an interrupted run of it has ended."""
+    """Remove a lab. If an interrupted run still holds its lock, wait for that run to end."""
     wait_for("the run to end", lambda: cluster("down", folder, "--yes").code != LOCKED, 60, every=1)
 
 
@@ -159,7 +159,7 @@ def keys(tmp_path_factory: pytest.TempPathFactory) -> Path:
 
 @pytest.fixture(scope="session")
 def lab(tmp_path_factory: pytest.TempPathFactory, keys: Path) -> Iterator[Stack]:
-    """Return the lab of three nodes that the tests of operators, logs and the firewall share."""
+    """Return the three-node lab that is shared by the tests of operators, logs and the firewall."""
     with running(tmp_path_factory.mktemp("small"), small_lab.topology(keys), "--no-verify") as found:
         yield found
 
@@ -167,7 +167,7 @@ def lab(tmp_path_factory: pytest.TempPathFactory, keys: Path) -> Iterator[Stack]
 @pytest.fixture(scope="module")
 def receiver() -> Iterator["Receiver"]:
     """Return a receiver of alerts that listens on this machine."""
-    from .support.alert_receiver import Receiver  # it imports this module
+    from .support.alert_receiver import Receiver  # imported here to avoid a circular import
 
     found = Receiver()
     with found.listening():

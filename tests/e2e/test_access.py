@@ -1,6 +1,6 @@
 """Operators: logins, rights, revocation and the audit trail.
 
-The tests run in this order, and some need the commands of earlier ones.
+The tests run in this order, and some depend on commands that earlier tests ran.
 """
 
 import json
@@ -88,7 +88,7 @@ ESCAPES = [
 
 
 @pytest.mark.parametrize("escape", ESCAPES)
-def test_an_operator_gets_no_shell(lab: Stack, keys: Path, escape: str) -> None:
+def test_an_operator_cannot_get_a_root_shell(lab: Stack, keys: Path, escape: str) -> None:
     done = login(lab, keys / "bob", "bob", f"{escape} </dev/null")
     assert done.returncode in (1, 2), done  # 1: refused by sudo, 2: by the program
     assert "uid=0" not in done.stdout

@@ -1,4 +1,4 @@
-"""`cluster adopt`: machines in use become a cluster, and their clients notice at most a reload.
+"""`cluster adopt`: machines that already run services become a cluster, and their clients notice at most a reload.
 
 `make test` runs one of the set-ups. `make drill` runs the others.
 """
@@ -81,7 +81,7 @@ class Writer(Poller):
 
 @pytest.fixture
 def in_use(request: pytest.FixtureRequest, tmp_path: Path) -> Iterator[tuple[Machines, SetUp]]:
-    """Return machines in use. Clients get an answer from them."""
+    """Return machines whose services are already configured and running."""
     set_up = SET_UPS[request.param]
     releases = dict.fromkeys(set_up.packages, "trixie") | set_up.releases
     with machines.running("adopt-e2e", SUBNET, releases, tmp_path / "key") as found:
@@ -123,7 +123,10 @@ def take_over(found: Machines, set_up: SetUp, folder: Path, *options: str) -> No
 
 
 def assert_replicated(found: Machines, written: int) -> None:
-    """Check that all machines get the rows soon. A replica that lost its connection notices it after a minute."""
+    """Check that all machines get the rows within ten seconds.
+
+    The short limit exposes a replica that lost its connection, because it would notice that only after a minute.
+    """
     wait_for("replication", lambda: min(rows(found)) >= written, 10, every=1)
 
 
@@ -154,7 +157,7 @@ def hand_over_database(found: Machines, office: Path) -> None:
         assert found.run(name, f"{stop} && mv /var/lib/mysql /var/lib/mysql.old").returncode == 0
     path = office / "topology.yml"
     text = re.sub(r"^# (databases:|  \w+: \{)", r"\1", path.read_text(), flags=re.MULTILINE)
-    path.write_text(text.partition("\nfirewall:")[0] + "\n")  # it has only the ports of the database
+    path.write_text(text.partition("\nfirewall:")[0] + "\n")  # drop `firewall`; it only opens database ports
     done = cluster("up", office, "--replace-services", timeout=1500)
     assert done.code == 0, done
     print(f"the database is managed after {done.seconds:.0f} s")

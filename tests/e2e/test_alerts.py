@@ -1,4 +1,4 @@
-"""Alerts that real faults fire: disks, memory, certificates, databases, backups and the monitoring itself.
+"""Real faults fire alerts about disks, memory, certificates, databases, backups and the monitoring itself.
 
 test_monitoring.py has further faults. `make drill` runs this module.
 """
@@ -28,7 +28,9 @@ from .support.monitoring_costs import (
 pytestmark = only_in_drills
 NETWORK = "10.89.83"
 VIP = f"{NETWORK}.100"
-SPARE, MORE = 12, 3  # percent of memory: room for the lab below the alert's limit, and excess for the test
+# In percent of memory: the alert's threshold is SPARE above the use before the lab starts. A test exceeds the
+# threshold by MORE.
+SPARE, MORE = 12, 3
 COST_SECONDS = 90.0
 LONG = 3 * PATIENCE  # alerts that are not urgent fire later
 TOPOLOGY = f"""
@@ -68,7 +70,7 @@ monitoring:
   receivers:
     here: {{webhook: {{url: "http://{NETWORK}.1:PORT/hook", token: hook_token}}}}
 """
-# Mounts a separate file system. node_exporter ignores tmpfs, so it is an overlay on one.
+# Mounts a separate file system. node_exporter ignores tmpfs, so this mounts an overlay on top of a tmpfs.
 DISK = """mkdir -p /run/{0} /srv/{0} && mount -t tmpfs -o {1} none /run/{0} && cd /run/{0}
 mkdir lower upper work && mount -t overlay -o lowerdir=lower,upperdir=upper,workdir=work overlay /srv/{0}
 {2}"""
@@ -104,7 +106,7 @@ MENDED = f"cp -p /root/nginx.conf {SITES} && systemctl reload nginx"
 
 
 def memory() -> tuple[int, float]:
-    """Return the memory of this machine in bytes and its use in percent. Its nodes report the same."""
+    """Return the memory of this machine in bytes and its use in percent. Lab nodes report the same values."""
     rows = (line.split() for line in Path("/proc/meminfo").read_text(encoding="ascii").splitlines())
     found = {row[0]: 1024 * int(row[1]) for row in rows}
     return found["MemTotal:"], 100 * (1 - found["MemAvailable:"] / found["MemTotal:"])
@@ -112,7 +114,7 @@ def memory() -> tuple[int, float]:
 
 @contextmanager
 def memory_taken(percent: float) -> Iterator[None]:
-    """Use at least this share of the machine's memory until the end."""
+    """Raise the machine's memory use to at least `percent` until the end of the block."""
     total, used = memory()
     size = int(total * max(0.5, percent - used) / 100)
     with mmap.mmap(-1, size) as taken:
@@ -123,7 +125,7 @@ def memory_taken(percent: float) -> Iterator[None]:
 
 @contextmanager
 def asked_for(path: str, clients: int) -> Iterator[None]:
-    """Request a page repeatedly until the end."""
+    """Request a page repeatedly until the end of the block."""
     done = threading.Event()
 
     def ask() -> None:
@@ -257,12 +259,12 @@ def test_replication_lag_fires_an_alert(lab: Stack, receiver: Receiver) -> None:
 
 
 def test_databases_with_no_or_two_writers_fire_alerts(lab: Stack, receiver: Receiver) -> None:
-    """The primary fails. Then a replica becomes a second primary by hand, with its own replica."""
+    """The primary fails. Then the test turns a replica into a second primary that has its own replica."""
     primary = lab.status()["databases"]["orders"]["primary"]
     wanted = {("DatabaseNoWriter", "orders"), ("DatabaseServerDown", primary)}
     provoke(lab, receiver, {primary: "systemctl stop mariadb"}, wanted)
     lab.on(primary, "systemctl start mariadb")
-    up(lab, "database")  # a returning node accepts no writes by itself
+    up(lab, "database")  # a restarted primary stays read-only until `up` runs
     over(receiver, wanted)
     lab.settle(LONG)
     second, follower, _ = (node for node in ("rep1", "rep2", "rep3", "rep4") if node != primary)
@@ -283,7 +285,7 @@ def test_databases_with_no_or_two_writers_fire_alerts(lab: Stack, receiver: Rece
     lab.settle(LONG)
 
 
-def test_a_group_loses_its_majority(lab: Stack, receiver: Receiver) -> None:
+def test_lost_members_and_a_lost_majority_fire_alerts(lab: Stack, receiver: Receiver) -> None:
     lab.lab.kill("db3")
     small = {("GroupSmall", "db1")}
     provoke(lab, receiver, {}, small)
@@ -296,7 +298,7 @@ def test_a_group_loses_its_majority(lab: Stack, receiver: Receiver) -> None:
     over(receiver, wanted | small)
 
 
-def test_backups_fail_and_grow_old(lab: Stack, receiver: Receiver) -> None:
+def test_failed_and_overdue_backups_fire_alerts(lab: Stack, receiver: Receiver) -> None:
     wanted = {("BackupFailed", "mon1"), ("BackupOld", "mon1")}
     lab.on("mon1", "cd /srv/cluster-backup && mv config away && mv data data.away")
     provoke(lab, receiver, {}, wanted, LONG)
@@ -323,7 +325,7 @@ def test_faults_of_the_monitoring_fire_alerts(lab: Stack, receiver: Receiver) ->
 
 
 def test_alerts_continue_after_a_monitoring_node_fails(lab: Stack, receiver: Receiver) -> None:
-    """Two monitoring nodes send each notification once. If one fails, the other still sends all of them."""
+    """With two monitoring nodes, each notification arrives once. If one node fails, the other sends them all."""
     wanted = {("CertificateExpiring", "web1")}
     made = f"python3 -c '{CERTIFICATE}' /etc/cluster/certificates/old 80 20; systemctl restart cluster-metrics"
     receiver.summaries.clear()

@@ -1,6 +1,6 @@
 """Backups contain all acknowledged rows, restores are exact, and damage is reported.
 
-`make test` runs a part. `make drill` runs all tests and measures.
+`make test` runs some of the tests. `make drill` runs all of them, including the measurements.
 """
 
 import hashlib
@@ -54,7 +54,7 @@ backup:
 """
 ROWS, PATIENCE, POINTS = 300, 180, 20
 BENCH_SECONDS, ALONE_SECONDS, SETTLING, COPIES = 600, 15, 3, 3  # for sysbench during backups
-GENTLE, MAY_LOSE = 50, 0.15  # MB/s; share of transactions that applications may lose during a backup
+GENTLE, MAY_LOSE = 50, 0.15  # rate limit in MB/s; largest acceptable drop in throughput during a backup
 GCACHE_MEGABYTES = 128  # default size of the write-set cache of Galera
 MEGABYTES = int(os.environ.get("CLUSTER_BACKUP_MB", "300"))
 KILL = """
@@ -148,7 +148,7 @@ def test_status_shows_a_passed_restore_test(backups: Backups) -> None:
 
 
 def test_the_topology_and_secrets_are_restored(backups: Backups, tmp_path: Path) -> None:
-    """The restored files are equal, and open only with the keys of the recovery sheet."""
+    """The restored files match the originals. Their backup opens only with the keys of the recovery sheet."""
     assert not own_of(backups.verb("backup", "run", "cluster", "-o", "json"))["new"], (
         "`up` had not stored the files"
     )
@@ -240,18 +240,18 @@ def test_the_running_database_is_restored(shop: Shop, backups: Backups) -> None:
     print(f"back in service after {done['seconds']} s: {done['stages']}")
     assert shop.everywhere("kept") == [there] * len(shop.nodes)
     wait_for("a full copy of the new history", lambda: set(backups.ids("full")) - set(before), PATIENCE, every=1)
-    with backups.quiet():  # after the retention policy was applied
+    with backups.quiet():  # waits until the running backup has applied the retention policy
         assert min(before) in backups.ids("full"), "the first backup of the old history was deleted"
         backups.verb("restore", "main", "--to", "scratch", "--at", position, "--dry-run")
     shop.say("INSERT INTO kept (id, writer, sequence, payload) VALUES (2, 0, 1, '')")
     backups.verb("backup", "verify", "main")
-    backups.verb("restore", "main", "--to", "scratch", "--at", position, "--dry-run")  # also the old history
+    backups.verb("restore", "main", "--to", "scratch", "--at", position, "--dry-run")  # old history still works
     backups.stack.settle()
 
 
 @only_in_drills
 def test_one_table_is_restored_beside_the_live_one(shop: Shop, backups: Backups) -> None:
-    """The moment before a wrong statement, for a table with incoming and one with outgoing foreign keys."""
+    """Both tables of a foreign key are restored, one at a time, to the moment before a wrong statement."""
     which = "CONSTRAINT which FOREIGN KEY (good) REFERENCES goods (id)"
     shop.say("CREATE TABLE goods (id INT PRIMARY KEY, name VARCHAR(20), twice INT AS (id * 2) STORED)")
     shop.say(f"CREATE TABLE sold (id INT PRIMARY KEY, good INT, {which})")
@@ -270,7 +270,7 @@ def test_one_table_is_restored_beside_the_live_one(shop: Shop, backups: Backups)
 
 
 def test_a_restore_is_undone_and_confirmed(shop: Shop, backups: Backups) -> None:
-    """The previous data returns on every node, with a third history."""
+    """The undo brings the previous data back on every node, and starts a third history."""
     done = backups.verb("restore", "main", "--undo", "--yes", "-o", "json").json
     print(f"taken back after {done['seconds']} s: {done['stages']}")
     assert shop.everywhere("kept") == [{1}] * len(shop.nodes)
@@ -280,7 +280,7 @@ def test_a_restore_is_undone_and_confirmed(shop: Shop, backups: Backups) -> None
 
 
 @only_in_drills
-def test_writers_go_on_while_the_last_node_copies(shop: Shop, backups: Backups) -> None:
+def test_writes_continue_while_the_last_node_receives_the_restored_data(shop: Shop, backups: Backups) -> None:
     with shop.ledger("through") as ledger:
         ledger.wait_for(ROWS, PATIENCE)
         position, there = shop.marker("through")
@@ -333,7 +333,7 @@ def test_a_node_with_damaged_data_is_restored(shop: Shop, backups: Backups) -> N
 
 @only_in_drills
 def test_a_node_with_a_lost_disk_is_restored(shop: Shop, backups: Backups) -> None:
-    """The node has no data. The undo restores this state."""
+    """The node has no data before the restore, so the undo empties it again."""
     shop.say("CREATE TABLE kept_elsewhere (id INT PRIMARY KEY)")
     shop.say("INSERT INTO kept_elsewhere VALUES (1)")
     backups.stack.on("db2", "systemctl kill -s KILL mariadb; systemctl stop mariadb; rm -r /var/lib/mysql")
@@ -369,7 +369,7 @@ def test_a_killed_restore_of_a_node_is_finished_or_undone(
 
 @only_in_drills
 def test_a_node_that_could_not_continue_is_not_restored(shop: Shop, backups: Backups) -> None:
-    """The other nodes no longer have the binary logs after the last backup. The restore names alternatives."""
+    """The other nodes no longer have the binary logs after the last backup. The error names alternatives."""
     backups.fetched_beyond(time.time())
     shop.say("CREATE TABLE forgotten (id INT PRIMARY KEY AUTO_INCREMENT, v VARCHAR(1300))")
     with backups.nothing_fetched(shop.nodes):
@@ -412,7 +412,7 @@ def test_a_killed_restore_is_finished_or_undone(
 @only_in_drills
 @pytest.mark.parametrize("trouble", ["small", "away"])
 def test_an_unwritable_store_is_reported(shop: Shop, backups: Backups, trouble: str) -> None:
-    """A full and an unmounted disk: no partial backup is listed, errors are reported, and no logs are lost."""
+    """If the disk is full or unmounted, no partial backup is listed, errors are reported, and no logs are lost."""
     before = backups.ids()
     shop.say(f"CREATE TABLE {trouble}_store (id INT PRIMARY KEY AUTO_INCREMENT, v VARCHAR(1200))")
     with getattr(backups, trouble)():
@@ -473,7 +473,7 @@ ALWAYS = ("a flipped bit",)
 
 @pytest.fixture
 def whole(shop: Shop, backups: Backups) -> None:
-    """Make a full backup, in drills also two incremental ones with at least three fetches after them."""
+    """Make a full backup. In drills, add two incremental backups and then at least three fetches of binlogs."""
     if not DRILL:
         backups.run("--full")
         return
@@ -513,7 +513,7 @@ def test_a_lost_node_leaves_no_gap(shop: Shop, backups: Backups) -> None:
 
 
 def check_loss_of_the_source(shop: Shop, backups: Backups) -> None:
-    """The node that provided the last binary logs fails and returns. Another one continues at its position."""
+    """The node that provided the last binary logs fails and returns. Fetching continues from another node."""
     with shop.ledger("more") as ledger:
         ledger.wait_for(ROWS, PATIENCE)
         backups.fetched_beyond(time.time())
@@ -550,7 +550,7 @@ def test_duration_and_size_of_backups(shop: Shop, backups: Backups) -> None:
     bare = hand_seconds(backups, increment["node"], f"--incremental-lsn={base['to_lsn']}")
     proof = backups.verb("backup", "verify", "main", "-o", "json").json["runs"][1]["result"]
     with closing(shop.connect()) as connection, connection.cursor() as cursor:
-        for start in range(0, MEGABYTES * 760, 5000):  # so that the store has no equal data
+        for start in range(0, MEGABYTES * 760, 5000):  # rewrite all rows, so that restic cannot deduplicate
             anew = "UPDATE big SET v = RPAD(SHA2(v, 512), 1300, CONCAT(SHA2(v, 256), ' slate '))"
             cursor.execute(f"{anew} WHERE id BETWEEN %s AND %s", (start, start + 4999))
     with backups.with_separate_cores():
@@ -581,7 +581,7 @@ def test_effect_of_a_backup_on_applications(shop: Shop, backups: Backups) -> Non
 
 @only_in_drills
 def test_downtime_of_a_restore(shop: Shop, backups: Backups) -> None:
-    """Compares the interruption by a restore with a copy of the files on the same disk."""
+    """Compares the downtime of a restore with the time needed to copy the data files on the same disk."""
     shop.say("CREATE TABLE IF NOT EXISTS big (id INT PRIMARY KEY, v VARCHAR(1300))")
     rows = shop.everywhere("big")[0]
     victim = min(rows)

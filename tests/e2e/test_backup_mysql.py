@@ -1,6 +1,6 @@
 """Backups of MySQL Group Replication: restores to an exact GTID set, and killed backups.
 
-`make drill` runs it.
+`make drill` runs this module.
 """
 
 import re
@@ -48,7 +48,7 @@ backup:
 MILLION = 1_000_000
 PLACE = "/var/lib/mysql-files"
 COPY = f"{PLACE}/cluster-backup"
-# Acts on the node that provides a copy, during the copy.
+# Runs on the source node of a backup. It waits until the copy has begun, and then runs a command.
 WATCH = f"until [ -e {COPY}/ibdata1 ]; do sleep 0.01; done; {{0}}"
 FULL = "systemctl start --no-block cluster-backup@full:main"
 LEFT = "ls -d /var/lib/mysql?* /var/lib/mysql/.cluster-aside/* 2>/dev/null | grep -v mysql-files || true"
@@ -190,7 +190,7 @@ def test_a_killed_source_leaves_no_files(shop: MysqlShop, backups: Backups, what
     backups.verb("backup", "verify", "main")
 
 
-def test_a_copy_without_room_is_refused(backups: Backups) -> None:
+def test_a_backup_is_refused_if_the_source_nodes_lack_disk_space(backups: Backups) -> None:
     """The error comes before anything is written."""
     small = f"mount -t tmpfs -o size=64m,mode=700,uid=$(id -u mysql),gid=$(id -g mysql) none {PLACE}"
     again = "systemctl restart cluster-backup-source"
@@ -279,7 +279,7 @@ def check_restored_member(shop: MysqlShop, backups: Backups, node: str) -> None:
 
 
 def test_a_node_with_a_lost_disk_is_restored(shop: MysqlShop, backups: Backups) -> None:
-    """The node has no data. The undo restores this state, in which no server starts."""
+    """The node has no data before the restore. The undo empties it again, so its server cannot start."""
     node = spare(backups)
     shop.say("CREATE TABLE kept_elsewhere (id INT PRIMARY KEY)")
     shop.say("INSERT INTO kept_elsewhere VALUES (1)")
@@ -346,12 +346,12 @@ def test_a_node_that_could_not_continue_is_not_restored(shop: MysqlShop, backups
     assert f"cluster rejoin {node} --clone" in done.err
     assert backups.stack.status()["databases"]["main"]["restore"] is None
     backups.stack.settle(PATIENCE)
-    backups.fetched_beyond(time.time())  # from this node, which has all logs
+    backups.fetched_beyond(time.time())  # fetches from `node`, which still has all logs
     backups.verb("restore", "main", "--node", node, "--dry-run")
 
 
 def test_the_moment_before_a_statement_is_restored(shop: MysqlShop, backups: Backups) -> None:
-    """A statement that changes rows, and one that drops the table."""
+    """`--before-query` works for a statement that changes rows, and for one that drops the table."""
     shop.say("CREATE TABLE hasty (id INT PRIMARY KEY)")
     shop.say("INSERT INTO hasty VALUES (1), (2), (3)")
     shop.say("DELETE FROM hasty WHERE id > 1")
@@ -395,7 +395,7 @@ def test_the_running_database_is_restored(shop: MysqlShop, backups: Backups) -> 
 
 
 def test_a_restore_is_undone_and_confirmed(shop: MysqlShop, backups: Backups) -> None:
-    """The previous data returns on every node, with a third history."""
+    """The undo brings the previous data back on every node, and starts a third history."""
     had = executed(shop)
     done = backups.verb("restore", "main", "--undo", "--yes", "-o", "json").json
     print(f"taken back after {done['seconds']} s: {done['stages']}")
@@ -433,7 +433,7 @@ def top(numbers: GtidSet) -> int:
     return max(rows[-1][1] for rows in numbers.parts.values())
 
 
-def test_missing_logs_are_named(shop: MysqlShop, backups: Backups) -> None:
+def test_verify_reports_missing_binary_logs(shop: MysqlShop, backups: Backups) -> None:
     for _ in range(3):
         shop.say("INSERT INTO after_kills VALUES ()")
         backups.fetched_beyond(time.time())

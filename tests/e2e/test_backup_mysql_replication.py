@@ -1,6 +1,6 @@
 """Restores of a MySQL primary and its replica to an earlier time, and their undo. No GTID is used twice.
 
-`make drill` runs it.
+`make drill` runs this module.
 """
 
 import time
@@ -65,7 +65,7 @@ def shop(lab: Stack, tmp_path_factory: pytest.TempPathFactory) -> MysqlShop:
 
 
 def test_a_primary_is_restored_and_the_restore_undone(shop: MysqlShop, backups: Backups) -> None:
-    """A wrong statement deletes rows. Both nodes get them back, and the undo restores the previous data."""
+    """A wrong statement deletes rows. The restore brings them back on both nodes, and the undo reverts that."""
     wait_for("a copy", lambda: backups.ids("full"), PATIENCE, every=1)
     with shop.ledger("kept") as ledger:
         ledger.wait_for(ROWS, PATIENCE)
@@ -108,11 +108,11 @@ def test_a_killed_restore_is_finished_or_undone(
 
 
 def test_a_replica_with_damaged_data_is_restored(shop: MysqlShop, backups: Backups) -> None:
-    """No write is lost. Restores of the primary, and of a replica without the next logs, are refused."""
+    """No write is lost. A restore of the primary is refused."""
     wait_for("a copy", lambda: backups.ids("full"), PATIENCE, every=1)
     check_replica_restore(shop, backups)
     backups.stack.on("db2", OWN)
-    backups.verb(*WORDS, "--undo", "--yes")  # either damaged or restored data: the server may replicate or not
+    backups.verb(*WORDS, "--undo", "--yes")  # db2 might not replicate after this, so it is cloned next
     backups.verb("rejoin", "db2", "--clone", "--yes")
     backups.verb(*WORDS, "--confirm", "--yes")
     backups.stack.settle(PATIENCE)

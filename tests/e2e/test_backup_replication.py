@@ -1,8 +1,8 @@
-"""Restores of a MariaDB primary and its replica, with two stores. One data directory is a mount point.
+"""Restores of a MariaDB primary and its replica, with two stores. Some tests use a mounted data directory.
 
 At the end, the cluster is lost, and recovered from a copy of one store and the recovery sheet.
 
-`make drill` runs it.
+`make drill` runs this module.
 """
 
 from collections.abc import Iterator
@@ -64,7 +64,7 @@ def shop(lab: Stack, tmp_path_factory: pytest.TempPathFactory) -> Shop:
 
 @pytest.mark.parametrize("kind", ["a folder", "a mount point"])
 def test_a_primary_is_restored_and_the_restore_undone(shop: Shop, backups: Backups, kind: str) -> None:
-    """A wrong statement deletes rows. Both nodes get them back, and the undo restores the previous data."""
+    """A wrong statement deletes rows. The restore brings them back on both nodes, and the undo reverts that."""
     if kind == "a mount point":
         for node in reversed(shop.nodes):
             backups.stack.on(

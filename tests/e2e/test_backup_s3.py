@@ -1,8 +1,8 @@
-"""Backups in an S3 store: restores, and reports of errors of the store.
+"""Backups in an S3 store: restores, and how errors of the store are reported.
 
 At the end, the cluster is lost, and recovered from the bucket and the recovery sheet.
 
-`make drill` runs it.
+`make drill` runs this module.
 """
 
 import os
@@ -149,7 +149,7 @@ def secrets_of(folder: Path) -> Secrets:
 
 
 def edited(folder: Path, name: str, value: str) -> None:
-    """Enter a secret with the command from an error message."""
+    """Set a secret with the edit command that the "there is no secret" error suggests."""
     with TemporaryDirectory() as desk:
         typed, editor = Path(desk, "typed"), Path(desk, "editor.py")
         typed.write_text(value)
@@ -188,7 +188,7 @@ def test_errors_of_the_store_are_reported(shop: Shop, site: Site, what: str) -> 
     goes_on(backups, before)
 
 
-def test_a_store_that_fails_during_a_backup(shop: Shop, site: Site) -> None:
+def test_a_store_failure_during_a_backup_is_reported(shop: Shop, site: Site) -> None:
     """The store fails during a backup. restic retries for a while, and then the run fails."""
     backups, before = site.backups, site.backups.ids("full", "incremental")
     shop.say("CREATE TABLE noise (id INT PRIMARY KEY AUTO_INCREMENT, v VARCHAR(1200))")

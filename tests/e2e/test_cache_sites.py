@@ -1,6 +1,6 @@
 """A cache at two sites: a failover stays within its site, and only a command moves the writes between sites.
 
-`make drill` runs it.
+`make drill` runs this module.
 """
 
 import time
@@ -85,7 +85,7 @@ def test_a_failover_stays_within_its_site(cache):
     settle(cache)
 
 
-def test_a_site_that_is_cut_off_stops_and_keeps_its_extra_keys(cache):
+def test_an_isolated_site_refuses_writes_and_saves_its_unreplicated_keys(cache):
     old, east = cache.primary(), Cache(cache.stack, cache.login, ADDRESSES["east"])
     cache.call("DEL", "only-at-east")
     cache.call("SET", "before-the-cut", "1")

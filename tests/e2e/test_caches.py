@@ -1,6 +1,6 @@
-"""Caches continue without their primary, and lose no write that a replica has confirmed.
+"""Caches survive the loss of their primary, and lose no write that a replica has confirmed.
 
-`make test` runs a part. `make drill` runs all faults, and measures what is lost without a confirmation.
+`make test` runs some tests. `make drill` runs all faults, and measures how many unconfirmed writes are lost.
 """
 
 import shlex
@@ -26,8 +26,8 @@ VIP, PORT = f"{NETWORK}.100", 6379
 NODES = ("c1", "c2", "c3")
 GAP_SECONDS, SWITCHOVER_SECONDS = 6.0, 4.0
 AWAY_SECONDS = 15
-BLOCKED_SECONDS = 3  # after two, Sentinel does not trust its clock
-BUSY = 1 if DRILL else 2  # CI runs other labs at the same time
+BLOCKED_SECONDS = 3  # Sentinel enters TILT mode if it is blocked for more than two seconds
+BUSY = 1 if DRILL else 2  # factor for time limits, because CI runs other labs at the same time
 TOPOLOGY = f"""
 name: e2e-caches
 provider: podman
@@ -83,7 +83,7 @@ with Connection(settings.login, settings.address, settings.port) as server:
     server.call("CONFIG", "SET", "masteruser", "nobody")
     server.call("CLIENT", "KILL", "TYPE", "master")
 '"""
-DRILLS = "cache/sessions"  # the start of the names of its drills
+DRILLS = "cache/sessions"  # name prefix of the drills for this cache
 TABLE: list[tuple[str, ...]] = []
 
 
@@ -96,12 +96,12 @@ class Cache:
     address: str = VIP
 
     def state(self) -> dict:  # type: ignore[type-arg]
-        """Return its part of `cluster status`."""
+        """Return this cache's part of `cluster status`."""
         found: dict = self.stack.status()["caches"]["sessions"]  # type: ignore[type-arg]
         return found
 
     def primary(self) -> str:
-        """Return the node that takes writes. On a busy machine, the status may lack it for a moment."""
+        """Return the node that takes writes. Retry, because on a busy machine the status can briefly show none."""
         found: list[str] = []
 
         def known() -> list[str]:
@@ -190,7 +190,7 @@ def run(cache: Cache, *words: str) -> Done:
 
 
 def backed_up(cache: Cache, value: str) -> None:
-    """Back up the cache with this value. The backup node must have compared it with the cache."""
+    """Store `value` and back up the cache. Check that the backup node compared the backup with the cache."""
     cache.ready()
     cache.call("SET", "kept", value)
     [made] = run(cache, "backup", "run", "sessions").json["runs"]
@@ -208,7 +208,7 @@ def restored(cache: Cache, value: str) -> None:
 
 
 def memcached(cache: Cache, node: str, expression: str, **accounts: str) -> str:
-    """Return the value of an expression with a client of Memcached on a node, or its error."""
+    """Evaluate an expression with a Memcached client on a node. Return the value, or the error message."""
     program = MEMCACHED_CLIENT.format(expression=expression, accounts=accounts)
     return cache.stack.on(node, f"python3 -IB -c {shlex.quote(program)}").strip()
 
@@ -330,14 +330,14 @@ def test_a_fault_loses_no_confirmed_write(cache: Cache, name: str, replicas: int
 
 @only_in_drills
 def test_sentinels_replace_the_primary_soon_after_they_were_blocked(cache: Cache) -> None:
-    """By default, they would wait for 30 seconds."""
+    """By default, Sentinels that were blocked would wait 30 seconds before a failover."""
     found = cache.under("blocked Sentinels, node killed", killed_after_blocked_sentinels(cache))
     assert found.gap <= 2 * GAP_SECONDS
 
 
 @only_in_drills
 def test_a_restarted_primary_waits_for_blocked_replicas(cache: Cache) -> None:
-    """They have writes that are not on its disk."""
+    """The replicas have writes that are not on the primary's disk."""
     cache.under("blocked replicas, server killed -9", killed_beside_blocked_replicas(cache))
     changes_nothing(cache)
 
@@ -364,7 +364,7 @@ def test_a_disconnected_replica_fires_an_alert(cache: Cache, receiver: Receiver)
     node = next(each for each in NODES if each != cache.primary())
     wanted = {("CacheReplicaDisconnected", node)}
     provoke(cache.stack, receiver, {node: WRONG_ACCOUNT}, wanted, 2 * PATIENCE)
-    cache.stack.on(node, "systemctl restart cluster-cache")  # as the page about alerts advises
+    cache.stack.on(node, "systemctl restart cluster-cache")  # the remedy that the docs give for this alert
     over(receiver, wanted)
 
 
@@ -413,8 +413,8 @@ def test_memcached_keeps_its_keys_when_its_accounts_change(cache: Cache) -> None
 
 
 @only_in_drills
-def test_a_password_and_the_certificates_change(cache: Cache) -> None:
-    """Memcached without accounts keeps its keys."""
+def test_changing_a_password_and_the_certificates_loses_no_write(cache: Cache) -> None:
+    """A Memcached server that has no accounts keeps its keys, too."""
     serial = "connected.getpeercert()['serialNumber']"
     before = {node: memcached(cache, node, serial) for node in ("c1", "c2")}
     memcached(cache, "c1", "client.set('kept', 'yes', 3600)")
@@ -434,7 +434,7 @@ def test_a_password_and_the_certificates_change(cache: Cache) -> None:
 
 @only_in_drills
 def test_a_new_node_takes_the_place_of_the_primary(cache: Cache) -> None:
-    """It copies the data. Then the old primary leaves the cache."""
+    """The new node copies the data. Then the old primary leaves the cache."""
     topology, old = cache.stack.folder / "topology.yml", cache.primary()
     text = topology.read_text().replace("bak1: {}", "bak1: {}, c4: {}")
     staying = ", ".join(node for node in (*NODES, "c4") if node != old)
@@ -450,7 +450,7 @@ def test_a_new_node_takes_the_place_of_the_primary(cache: Cache) -> None:
 
 @only_in_drills
 def test_the_engine_changes_without_losing_data(tmp_path_factory: pytest.TempPathFactory) -> None:
-    """From Redis to Valkey and back while clients write. It needs Debian 13, and so a lab of its own."""
+    """From Redis to Valkey and back while clients write. Valkey needs Debian 13, so the test has its own lab."""
     network = "10.89.156"
     text = TOPOLOGY.replace(NETWORK, network).replace("e2e-caches", "e2e-engines") + "lab: {release: trixie}\n"
     with running(tmp_path_factory.mktemp("engines"), text) as stack:

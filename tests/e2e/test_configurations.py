@@ -1,6 +1,6 @@
 """Configurations of public projects, applied in turn to the same nodes, with a client for each.
 
-They are in tests/configurations. tests/unit/services/load_balancer checks the files that the roles write for them.
+The topologies are in tests/configurations. tests/unit/services/load_balancer checks the rendered files.
 """
 
 import base64
@@ -52,7 +52,7 @@ def stack(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Stack]:
 
 
 def server(path: str = "/", host: str = "", port: int = 80) -> str:
-    """Return the name of the application that answers a request through haproxy, or the page of an error."""
+    """Return the name of the application that answers a request through haproxy, or the error page."""
     status, text = protocols.request((HAPROXY, port), path, host)
     return text.split()[0] if status == 200 else f"{status} {text.strip()}"
 
@@ -102,7 +102,7 @@ def private_network(_: Stack) -> object:
     return protocols.grpc((NGINX, 443), "/signalexchange.SignalExchange/Connect", SILENCE, secure=True)
 
 
-CLIENTS: dict[str, tuple[Callable[[Stack], object], object]] = {  # what a client finds, and what it should find
+CLIENTS: dict[str, tuple[Callable[[Stack], object], object]] = {  # name -> (client, expected result)
     "canary": (canary, {"first": 10, "second": 2}),
     "media": (media, ["first", "second", "second", "503 <h1>This part of the site is closed</h1>"]),
     "several-sites": (several_sites, True),
@@ -121,7 +121,7 @@ def test_every_configuration_has_a_client() -> None:
 
 
 @pytest.mark.parametrize("name", CLIENTS)
-def test_client_sees_the_behaviour(stack: Stack, name: str) -> None:
+def test_each_configuration_gives_its_client_the_expected_result(stack: Stack, name: str) -> None:
     shutil.copytree(CONFIGURATIONS / name, stack.folder, dirs_exist_ok=True)
     done = cluster("up", stack.folder, "--no-verify")
     assert done.code == 0, done
@@ -130,7 +130,7 @@ def test_client_sees_the_behaviour(stack: Stack, name: str) -> None:
 
 
 def answer(stack: Stack, ask: Callable[[Stack], object], wanted: object) -> object:
-    """Return what a client finds: the wanted answer as soon as there is one, otherwise the last one."""
+    """Call `ask` until it returns `wanted` or the time is up. Return its last result."""
     began, found = time.monotonic(), None
     while found != wanted and time.monotonic() - began < PATIENCE:
         try:

@@ -1,4 +1,7 @@
-"""Coordination services lose no acknowledged write when nodes fail, come and go. `make drill` prints a table."""
+"""Coordination services lose no acknowledged write when nodes fail, join or leave.
+
+`make drill` runs this module, and prints a table of the results.
+"""
 
 import re
 import shlex
@@ -76,7 +79,7 @@ sys.path.insert(0, "/usr/local/lib/cluster/zookeeper")
 from cluster_node.zookeeper import membership, server
 here = membership.log_in(server.settings_of_node())
 """
-# 108 MiB are 84 % of half of the memory.
+# Writes 108 MiB. That is 84 % of the limit for data, which is half of the server's memory.
 ZOOKEEPER_FILL = """
 for number in range(108 * 20):
     here.create("/shop/full-%s" % number, bytes(2**20 // 20), list(here.rights("/shop")))
@@ -128,7 +131,7 @@ def monitored(lab: Stack, receiver: Receiver) -> Stack:
 
 
 def judge(services: list[Service], name: str, fault: Callable[[], object], pause: float = SLOW) -> float:
-    """Run a fault under writers, and check that no acknowledged write is lost. Return the longest gap."""
+    """Cause a fault while clients write, and check that no acknowledged write is lost. Return the longest gap."""
     verdicts = under(services, fault, pause)
     rows = [(service.engine, name, found) for service, found in zip(services, verdicts, strict=True)]
     RESULTS.extend(rows)
@@ -208,7 +211,10 @@ def test_a_node_without_its_data_joins_again(lab: Stack, both: list[Service]) ->
 
 
 def test_a_new_member_does_not_fill_the_quota(etcd: Service) -> None:
-    """It repeats writes whose space the others have freed. Without space, the cluster would refuse writes."""
+    """A new member replays old writes whose space the other members have already freed.
+
+    If that filled its quota, the whole cluster would refuse writes.
+    """
     service = etcd
     first, *_, last = service.nodes
     for _ in range(3):
@@ -237,8 +243,8 @@ def test_members_are_added_and_removed_while_clients_write(lab: Stack, both: lis
     nothing_changes(lab)
 
 
-def test_all_members_lost_at_once(lab: Stack, both: list[Service]) -> None:
-    """They continue without a command."""
+def test_killing_all_members_at_once_loses_nothing(lab: Stack, both: list[Service]) -> None:
+    """After the nodes boot, the services recover without any `cluster` command."""
 
     def fault() -> None:
         for action, node in product((lab.lab.kill, lab.lab.start), both[0].nodes):
@@ -278,7 +284,7 @@ def test_a_lost_majority_fires_an_alert(monitored: Stack, service: Service, rece
 
 
 def test_a_full_quota_fires_an_alert(monitored: Stack, etcd: Service, receiver: Receiver) -> None:
-    """It ends when keys were deleted and all members were defragmented."""
+    """The alert is resolved after the keys are deleted and all members are defragmented."""
     filling = {("CoordinationFilling", node) for node in etcd.nodes}
     as_root(monitored, "n1", FILL.format(megabytes=57))
     provoke(monitored, receiver, {}, filling, 2 * PATIENCE)
@@ -296,7 +302,7 @@ def test_full_memory_fires_an_alert(monitored: Stack, zookeeper: Service, receiv
 
 
 def test_removed_services_stop_and_keep_their_data(lab: Stack) -> None:
-    """It is the last test, because the lab has no service afterwards."""
+    """This test must run last, because the lab has no service afterwards."""
     place = lab.folder / "topology.yml"
     text = re.sub(r"(?ms)^coordination:.*?^(?=\w)", "", place.read_text())
     place.write_text(re.sub(r"(?m)^backup:.*\n", "", text))

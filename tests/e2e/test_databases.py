@@ -1,6 +1,7 @@
 """Databases of all modes lose no acknowledged write when nodes fail.
 
-`make test` runs a part for each mode. `make drill` runs all faults, also with lag, and prints a table.
+`make test` runs some tests, with Galera only. `make drill` runs all faults in all modes, with and without lag,
+and prints a table.
 """
 
 import re
@@ -55,7 +56,7 @@ from .support.interrupted import POINTS, WAYS, failover_killed, switchover_kille
 VIP = "10.89.75.100"
 KILLS, KILLS_WITH_MANUAL_FAILOVER = (10, 3) if DRILL else (1, 1)  # number of kills in each mode
 SWITCHOVER_SECONDS = 2.0
-BUSY = 1 if DRILL else 3  # `make test` runs other labs at the same time
+BUSY = 1 if DRILL else 3  # factor for time limits, because `make test` runs other labs at the same time
 BENCH_SECONDS = 32
 COPY_RATIO = 3.0  # a new node may take this many times as long as a plain copy of its gigabyte
 ACCOUNTS = "accounts: {shop: {schemas: [shop], rights: owner}}"
@@ -197,7 +198,7 @@ def test_a_fence_stops_writes_until_it_is_removed(database: Database) -> None:
 
 
 def verified_while_fenced(database: Database) -> None:
-    """Check that the verification passes with a note of the fence, and fails if a node accepts writes."""
+    """Check that `cluster verify` passes and mentions the fence, but fails if a node accepts writes."""
     role = database.mode.name.split()[0]  # both engines use one role
     roles = [word for each in ("doorbell", "haproxy", role) for word in ("--role", each)]
     done = cluster("verify", database.stack.folder, *roles)
@@ -215,7 +216,7 @@ def verified_while_fenced(database: Database) -> None:
 @pytest.mark.parametrize("order", ORDERS)
 @pytest.mark.parametrize("missing", [False, True], ids=["", "one never returns"])
 def test_all_nodes_lost_at_once(database: Database, missing: bool, order: str) -> None:
-    """The nodes recover automatically or by a command. A missing node is given up, and returns later."""
+    """The nodes recover automatically or by a command. With `missing`, the writer returns only afterwards."""
     if (missing or order != AT_ONCE) and not DRILL:
         pytest.skip("make drill runs it")
     skip_other_modes_in_ci(database)
@@ -256,7 +257,7 @@ FORGET = "systemctl kill --signal=KILL mariadb; systemctl stop mariadb; rm -f /v
 
 
 def end_all(database: Database) -> None:
-    """Stop all servers of a Galera group so that none of them starts the group automatically."""
+    """Kill all Galera servers and delete their gvwstate.dat, so that the group cannot restart automatically."""
     for node in database.nodes:
         database.stack.on(node, FORGET)
 
@@ -478,7 +479,7 @@ def set_settings(stack: Stack, names: Iterable[str], **more: int | str) -> None:
     path.write_text(yaml.safe_dump(found, sort_keys=False))
 
 
-def test_settings_are_applied_without_a_restart_where_the_server_can(lab: Stack, tmp_path: Path) -> None:
+def test_dynamic_settings_are_applied_without_a_restart(lab: Stack, tmp_path: Path) -> None:
     databases = [Database(lab, VIP, tmp_path, mode) for mode in MODES]
     for database in databases:
         database.settle()
@@ -493,8 +494,8 @@ def test_settings_are_applied_without_a_restart_where_the_server_can(lab: Stack,
 
 
 @only_in_drills
-def test_a_setting_that_stops_a_server_reaches_one_node(database: Database) -> None:
-    """The other servers keep running, `up` names the setting and the node, and the node gets its old settings."""
+def test_a_setting_that_breaks_the_server_is_applied_to_only_one_node(database: Database) -> None:
+    """The other servers keep running, `up` names the setting and the node, and the node is rolled back."""
     database.settle()
     path, before = database.stack.folder / "topology.yml", invocations(database)
     text = path.read_text()
@@ -524,7 +525,7 @@ def test_a_setting_that_needs_a_restart_loses_nothing(database: Database) -> Non
         value = 60 + (*MODES, MYSQL_REPLICATION).index(database.mode)  # a new value for each mode
         set_settings(
             database.stack, [database.mode.database], max_connections=77, back_log=value
-        )  # no running server accepts this setting
+        )  # back_log cannot be changed without a restart
         with ExitStack() as readers:
             for _ in database.nodes:  # replicas serve clients, too, but restart before the primary
                 readers.enter_context(closing(database.connect(reads=True)))
@@ -553,7 +554,7 @@ def test_up_does_its_work_while_the_first_node_is_dead(database: Database) -> No
     def fault(ledger: Ledger) -> None:
         writer = database.writer()
         words = ("up", database.stack.folder, "--only", "database", "-o", "json")
-        try:  # the earlier stage `lab` would connect the node again
+        try:  # cut the link only in stage `database`, because the earlier stage `lab` would restore it
             done = act_in("database", words, lambda: database.stack.lab.link(first, up=False), timeout=900)
             assert done.code == 4, done
             assert done.json["unreachable"] == 1

@@ -1,6 +1,6 @@
-"""MySQL with a primary and replicas, with the tests of test_databases.py in a separate lab.
+"""Runs tests of test_databases.py against a MySQL primary with replicas, in a separate lab.
 
-A machine with the eleven nodes of the other modes has no room for these. `make drill` runs it.
+The eleven nodes of the other modes leave no room for more nodes in their lab. `make drill` runs this module.
 """
 
 from collections.abc import Iterator
@@ -30,7 +30,7 @@ from .test_databases import (  # noqa: F401  they run here with the fixtures bel
     test_up_does_its_work_while_the_first_node_is_dead,
 )
 
-pytestmark = only_in_drills  # `make test` has the molecule scenario of the role
+pytestmark = only_in_drills  # `make test` covers the role only with a molecule scenario
 
 VIP = "10.89.77.100"
 TOPOLOGY = f"""

@@ -51,7 +51,7 @@ class Shop:
         return schema in self.sql(node, "SHOW SCHEMAS").split()
 
     def write(self, schema: str) -> None:
-        """Write on the primary, and wait until one replica shows the row and the delayed one has received it."""
+        """Create a schema. Wait until the normal replica has applied it and the delayed one has received it."""
         primary = self.stack.status()["databases"]["main"]["primary"]
         self.sql(primary, f"CREATE SCHEMA {schema}")
         for node in set(NODES) - {primary, LATE}:
@@ -60,7 +60,7 @@ class Shop:
             self.is_late(schema)
 
     def is_late(self, schema: str) -> None:
-        """Check that the delayed replica has received a row and does not show it."""
+        """Check that the delayed replica has received the schema, but has not applied it yet."""
         wait_for(f"{schema} in the relay log", lambda: self.received(schema), 30)
         assert not self.has(LATE, schema)
 
@@ -132,7 +132,7 @@ def test_a_held_replica_waits_for_its_release(shop: Shop) -> None:
     shop.well()
 
 
-def test_another_delay_restarts_nothing(shop: Shop) -> None:
+def test_changing_the_delay_restarts_no_server(shop: Shop) -> None:
     since = {node: shop.runs_since(node) for node in NODES}
     path = shop.stack.folder / "topology.yml"
     text = path.read_text()

@@ -8,5 +8,5 @@ standby_certificate: /etc/cluster/certificates/backup
 standby_authority: /etc/cluster/certificates/ca.pem
 # Percentage of the node's memory for each InnoDB buffer pool. Containers get 64 MB, because they cannot see their memory limit.
 standby_memory_percent: 20
-# The databases of which this node keeps a delayed copy. meta/argument_specs.yml describes their fields.
+# This node keeps a delayed copy of each of these databases. meta/argument_specs.yml describes their fields.
 standby_databases: []

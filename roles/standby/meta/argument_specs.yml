@@ -8,7 +8,7 @@ argument_specs:
         description: Server ID, unique among all replicas of the same database.
       standby_source_port:
         type: int
-        description: Port at which database nodes report their state, and send the snapshot with which a standby server starts.
+        description: Port on which database nodes report their state and provide the initial snapshot for a standby server.
       standby_certificate:
         type: path
         description: Directory with the node's certificate and key.

@@ -26,7 +26,7 @@ argument_specs:
             description: Path of the health page, which returns status 200 while the web server works.
           site:
             type: str
-            description: Directory on the control machine with the pages. Empty for a small default page.
+            description: Directory with the pages, on the control machine. '' selects a small default page.
           upstream:
             type: str
             description: URL of an application that receives all requests except those for the health page.

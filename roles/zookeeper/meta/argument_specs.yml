@@ -25,7 +25,7 @@ argument_specs:
             description: IP address of the member. It must be in the node's certificate.
       zookeeper_certificate:
         type: path
-        description: Directory with the node's certificate and key, combined.pem, cert.pem and key.pem.
+        description: Directory with the node's certificate and key (combined.pem, cert.pem and key.pem).
       zookeeper_authority:
         type: path
         description: CA certificate that signed the certificates of all nodes and clients.

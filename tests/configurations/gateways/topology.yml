@@ -1,4 +1,4 @@
-# Two gateways with addresses in the networks outside and inside. All addresses move if a node loses either network, and
+# Two gateways with addresses in an outer and an inner network. All addresses move if a node loses either network, and
 # a program on the node is notified.
 # Source: zillow/linuxgateway, etc/keepalived/keepalived.conf
 name: configurations

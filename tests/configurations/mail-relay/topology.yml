@@ -1,4 +1,4 @@
-# A relay between another proxy and a mail server. Both connections begin with the address of the client.
+# A relay between another proxy and a mail server. Both hops use the PROXY protocol to pass the client's address.
 # Source: 4commerce-technologies-AG/midi-smtp-server, cookbook/recipe-haproxy/data/proxy-chain/haproxy.cfg
 name: configurations
 provider: podman

@@ -1,4 +1,5 @@
-# A site for media: hosts and paths lead to applications here and elsewhere, and visitors see a page while one is down.
+# A media site that routes by host and path to local and external applications.
+# Visitors see an error page while the external application is down.
 # Source: hyperaudio/hyperaudio-api, etc/haproxy/haproxy.cfg
 name: configurations
 provider: podman

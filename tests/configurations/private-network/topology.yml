@@ -1,4 +1,4 @@
-# The control server of a private network: its members keep gRPC calls open for a day, and it also serves pages and an API.
+# The control server of a private network. Clients keep gRPC calls open for a day. The server also has pages and an API.
 # Source: netbirdio/netbird, infrastructure_files/nginx.tmpl.conf
 name: configurations
 provider: podman

@@ -1,4 +1,4 @@
-# A social network: pages, uploads up to a size, a cache, and a server of its own for event streams and WebSockets.
+# A social network: pages, size-limited uploads, a cache, and a separate server for event streams and WebSockets.
 # Source: mastodon/mastodon, dist/nginx.conf
 name: configurations
 provider: podman

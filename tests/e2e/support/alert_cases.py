@@ -16,7 +16,7 @@ from cluster_cli.topology.model import Topology
 from .command import CHECKOUT
 
 TOPOLOGY = CHECKOUT / "tests" / "golden" / "inventories" / "monitoring.yml"  # has everything that can be monitored
-TWO_SITES = CHECKOUT / "inventories" / "two-sites" / "topology.yml"  # for the alerts that TOPOLOGY lacks
+TWO_SITES = CHECKOUT / "inventories" / "two-sites" / "topology.yml"  # has the alerts that TOPOLOGY lacks
 WATCHER = "mon1"
 STEP = 15  # seconds between two values of a series
 MARGIN = 120  # seconds that a rule may take to fire, in addition to its `for`
@@ -59,12 +59,12 @@ def growing(by: float) -> str:
 
 
 def stretches(*parts: tuple[float, int], step: int) -> str:
-    """Return a series that has each value for a number of seconds."""
+    """Return a series from (value, seconds) pairs. Each value lasts for its number of seconds."""
     return " ".join(f"{value:g}+0x{seconds // step - 1}" for value, seconds in parts)
 
 
 def rates(*parts: tuple[float, int], step: int) -> str:
-    """Return a counter with several rates per second, each for a number of seconds."""
+    """Return a counter from (rate per second, seconds) pairs. Each rate lasts for its number of seconds."""
     found, total = [], 0.0
     for rate, seconds in parts:
         found.append(f"{total:g}+{rate * step:g}x{seconds // step - 1}")
@@ -139,7 +139,7 @@ def running_out(name: str, used: str, limit: str, labels: Mapping[str, str]) -> 
     a_day_on, hour = 79_200 + 3300, 4200
     for wrong, well, seconds in (
         ("20+0.2x{n}", always(76), hour),
-        ("20+0.2x{n}", "60+0.01x{n}", hour),  # not within 4 hours
+        ("20+0.2x{n}", "60+0.01x{n}", hour),  # does not reach the limit within 4 hours
         ("20+0.2x{n}", "_x120 20+0.4x{n}", hour),  # without history
         ("20+0x5279 20+0.25x{n}", "20+0.25x239 80+0x239 20+0x4799 20+0.25x{n}", a_day_on),  # same as yesterday
     ):
@@ -387,9 +387,9 @@ CASES: tuple[Case, ...] = (
             6 * 3600 + 600,
         )
         for well in (
-            always(8),  # delayed, but constantly
+            always(8),  # lags, but the lag does not grow
             " ".join(["0+0.1x79"] * 20),  # catches up every 20 minutes
-            "3+0.0001x{n}",  # not within a day
+            "3+0.0001x{n}",  # does not reach the limit within a day
             "_x1200 3+0.01x{n}",  # without history
             "15+0.01x{n}",  # ReplicationLagging covers this
         )
@@ -576,7 +576,7 @@ def rules(known: Topology) -> Rules:
 
 
 def all_groups() -> list[dict[str, Any]]:
-    """Return the groups of rules of the topology with all services, and one with the alerts about sites."""
+    """Return the groups of rules of the topology with all services, plus a group with the site alerts."""
     sites = parse(TWO_SITES.read_text(encoding="utf-8") + "monitoring: {nodes: [witness1]}\n")
     assert sites.monitoring
     site_rules = [alert.as_rule() for alert in SITES.alerts(sites, sites.monitoring)]
@@ -652,7 +652,7 @@ def write(folder: Path) -> None:
 
 
 def once(tests: Iterable[dict[str, Any]]) -> list[dict[str, Any]]:
-    """Return the tests without duplicates: several cases that do not fire may share one that does."""
+    """Return the tests without duplicates, which arise when several cases have the same `wrong` series."""
     found: list[dict[str, Any]] = []
     for test in tests:
         if test not in found:

@@ -1,4 +1,4 @@
-"""A receiver of alerts, and faults that last until their alerts have arrived."""
+"""A receiver of alerts, and helpers that cause faults and wait for the resulting alerts."""
 
 import json
 import re
@@ -15,7 +15,7 @@ from ..conftest import Stack, place, running
 from .command import cluster, wait_for
 
 TOKEN = "a-token-for-this-test"
-ABOUT = ("instance", "address", "proxy", "database", "cache")  # the first one present names the subject
+ABOUT = ("instance", "address", "proxy", "database", "cache")  # the first of these labels names an alert's subject
 PATIENCE = 60  # seconds; an alert needs about five, but the machine may be busy
 
 
@@ -27,7 +27,7 @@ class Receiver:
     state: dict[tuple[str, str], str] = field(default_factory=dict)
     summaries: list[str] = field(default_factory=list)
     refused: int = 0
-    failing: bool = False  # whether it answers with an error
+    failing: bool = False  # whether the receiver responds with status 500
 
     def take(self, document: dict[str, list[dict[str, dict[str, str]]]]) -> None:
         """Store the alerts of a request from Alertmanager."""
@@ -100,7 +100,7 @@ def provoke(
     wanted: set[tuple[str, str]],
     seconds: float = PATIENCE,
 ) -> None:
-    """Run the command in `faults` on each of its nodes, and wait until the `wanted` alerts fire."""
+    """Run `faults`, which maps nodes to commands, and wait until the `wanted` alerts fire."""
     for node, command in faults.items():
         stack.on(node, command)
     took = receiver.waited(wanted, "firing", seconds)

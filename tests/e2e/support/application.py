@@ -91,7 +91,7 @@ class Http2(BaseRequestHandler):
     """A server that answers each request with a message and trailers, as gRPC servers do."""
 
     def handle(self) -> None:
-        """Serve a connection. A health check sends nothing."""
+        """Serve a connection. Return at once if the client sends nothing, as health checks do."""
         if not self.request.recv(24, 0x100):  # the preface, with MSG_WAITALL
             return
         self.request.sendall(frame(SETTINGS, 0, 0))

@@ -15,7 +15,8 @@ from typing import Any
 from ..conftest import Stack
 from .command import Done, cluster, kill_in, wait_for
 
-PERIOD, SPARE_CORES, MANY = 100_000, 0.4, 64  # microseconds; cores left for clients; cores that mean "no limit"
+# The CPU quota period in microseconds, the cores left for clients, and a number of cores that acts as "no limit".
+PERIOD, SPARE_CORES, MANY = 100_000, 0.4, 64
 SETTLED = "until ! systemctl list-units --no-legend 'cluster-backup@*' | grep -q activating; do sleep 0.2; done"
 SOCKET = "/var/lib/cluster-backup/scratch/main-look/0.sock"
 FIND = """
@@ -64,7 +65,7 @@ class Backups:
     client: str = "mariadb --no-defaults --skip-ssl"
 
     def verb(self, *words: str, code: int | None = 0) -> Done:
-        """Run `cluster WORDS -C ...`, and check its exit code. code: None allows any."""
+        """Run `cluster WORDS -C ...`, and check that it exits with `code`. If `code` is None, skip the check."""
         done = cluster(*words, "-C", self.stack.folder, timeout=600)
         assert code in (None, done.code), done
         return done
@@ -106,7 +107,7 @@ class Backups:
         wait_for("a fetch", lambda: self.last_fetch() > moment, seconds)
 
     def last_fetch(self) -> float:
-        """Return the Unix time of the last successful fetch of binary logs, even if it was empty."""
+        """Return the Unix time of the last successful fetch of binary logs, even if it found nothing new."""
         return float((self.state().get("binlogs", {}).get("good") or {}).get("at", 0))
 
     @contextmanager

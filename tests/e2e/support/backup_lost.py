@@ -18,7 +18,7 @@ ROWS, PATIENCE = 200, 240
 def check_rebuild(shop: Shop, backups: Backups, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     """Recover a lost cluster with `cluster up --restore-from`, which is killed once, and check all rows.
 
-    A further run must not change the data. New backups must work with the same keys.
+    Running the command again must not change the data. New backups must work with the same keys.
     """
     with shop.ledger("lost") as ledger:
         ledger.wait_for(ROWS, PATIENCE)

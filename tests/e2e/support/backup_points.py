@@ -16,15 +16,15 @@ from .backup_shop import Shop
 from .data_tier import SEED
 
 ROW = "CRC32(CONCAT_WS('-', id, payload))"
-APART = (0.1, 1.5)  # least and most seconds between two restore points
+APART = (0.1, 1.5)  # minimum and maximum seconds between two restore points
 ROWS, PATIENCE = 100, 60
-OFF = 1.0  # tolerance in seconds of a restore to a time
+OFF = 1.0  # tolerance, in seconds, when restoring to a timestamp
 CHANGING = 300  # number of rows that are changed at random, apart from the ledger's rows
 
 
 @contextmanager
 def changing(shop: Shop, table: str) -> Iterator[None]:
-    """Insert, change and delete rows of a table. Rows of the ledger are changed and never deleted."""
+    """Insert, change and delete rows of a table. Rows of the ledger are changed but never deleted."""
     over = threading.Event()
 
     def change() -> None:

@@ -14,10 +14,11 @@ WORDS = ("restore", "main", "--node", "db2")
 
 
 def check_replica_restore(shop: Shop, backups: Backups) -> None:
-    """Restore a replica with damaged data, kill the restore once, and check that it has all acknowledged rows."""
+    """Restore a damaged replica, kill the restore once, and check that the replica has all acknowledged rows."""
     with shop.ledger("rotten") as ledger:
         ledger.wait_for(ROWS, PATIENCE)
-    # Writers are stopped: writes would wait for the replica, and reconnecting clients would use all connections.
+    # The writers stay stopped during the restore. Otherwise their writes would wait for the replica, and
+    # reconnecting clients would use up all connections.
     assert "db1 takes the writes" in backups.verb("restore", "main", "--node", "db1", "--yes", code=1).err
     backups.rot("db2")
     output = backups.verb(*WORDS, "--dry-run").err
@@ -26,7 +27,7 @@ def check_replica_restore(shop: Shop, backups: Backups) -> None:
     done = backups.verb(*WORDS, "--yes", "-o", "json").json
     print(f"db2 after {done['seconds']} s: {done['stages']}, from {done['node']}")
     with shop.ledger("after") as later:
-        later.wait_for(ROWS, PATIENCE)  # rows are acknowledged only with a replica
+        later.wait_for(ROWS, PATIENCE)  # the primary acknowledges writes only while it has a replica
     for table, written in (("rotten", ledger), ("after", later)):
         wait_for(f"all rows of {table} on the replica", partial(both_have_the_same, shop, table), PATIENCE)
         assert {each.number for each in written.records() if each.kind == OK} <= shop.everywhere(table)[1]

@@ -48,7 +48,7 @@ class Shop:
         return [set(map(int, self.stack.on(node, asked).split())) for node in self.nodes]
 
     def ledger(self, table: str) -> Ledger:
-        """Return a ledger, a group of writers that record their results, for a new table."""
+        """Create a table, and return a ledger for it: a group of writers that record their results."""
         with closing(self.connect()) as connection:
             prepare(connection, table)
         return Ledger(

@@ -1,4 +1,4 @@
-"""The cache clients of `cluster drill`, for tests that act while they write."""
+"""The cache clients of `cluster drill`, for tests that change the cluster while these clients write."""
 
 import time
 from dataclasses import dataclass, field

@@ -10,7 +10,7 @@ from collections.abc import Callable
 from dataclasses import dataclass, field
 
 POLL_SECONDS = 0.010
-PATIENCE = 0.1  # seconds after which a request has failed, which limits the accuracy of a gap
+PATIENCE = 0.1  # request timeout in seconds; it limits how accurately a gap can be measured
 
 
 def get(address: str, path: str = "/", timeout: float = 3.0) -> tuple[int, str]:
@@ -27,7 +27,7 @@ def get(address: str, path: str = "/", timeout: float = 3.0) -> tuple[int, str]:
 
 @dataclass(frozen=True)
 class Secure:
-    """A client that uses TLS on port 443 and checks the certificate for a name."""
+    """A client that uses TLS on port 443 and checks that the certificate is valid for `name`."""
 
     context: ssl.SSLContext
     name: str
@@ -81,7 +81,7 @@ class Poller:
             self._over.wait(max(0.0, POLL_SECONDS - (time.monotonic() - began)))
 
     def ask(self) -> bool:
-        """Send one request, and return whether it succeeded. Raises OSError without an answer."""
+        """Send one request, and return whether it succeeded. Raises OSError if there is no response."""
         return get(self.address, timeout=PATIENCE)[0] == 200
 
     def gap(self, since: float) -> float:

@@ -69,7 +69,7 @@ class Service:
 
 
 def under(services: Sequence[Service], fault: Callable[[], object], pause: float = PAUSE) -> list[Verdict]:
-    """Return the verdict for each service on writes that continue until the cluster has recovered from a fault."""
+    """Cause a fault, keep writing until the cluster has recovered, and return each service's verdict."""
     prefix, stack = f"/shop/{next(PREFIXES)}/", services[0].stack
     with ThreadPoolExecutor(len(services)) as pool:
         written = [pool.submit(each.run, "write", each.nodes, prefix, MAX_SECONDS, pause) for each in services]
@@ -85,12 +85,12 @@ def under(services: Sequence[Service], fault: Callable[[], object], pause: float
 
 
 def judged(service: Service, prefix: str, lines: list[list[str]]) -> Verdict:
-    """Return the verdict on the output of the writers, compared with the keys on each member."""
+    """Compare the output of the writers with the keys on each member, and return the verdict."""
     records = [Record(kind, int(number), float(at)) for kind, number, at in lines]
     rows = {node: [Row(*map(int, row)) for row in service.run("read", [node], prefix)] for node in service.nodes}
     return verdict(records, rows)
 
 
 def stop_file(prefix: str) -> str:
-    """Return the file that stops the writers of these keys."""
+    """Return the path of the file whose existence stops the writers for `prefix`."""
     return f"/run/stop{prefix.replace('/', '-')}"

@@ -21,7 +21,7 @@ from pathlib import Path
 from typing import Any
 
 WRITERS, ATTEMPTS = 16, 6
-ANSWER_SECONDS, LOGIN_SECONDS = 1.0, 10.0  # a password is slow to check
+ANSWER_SECONDS, LOGIN_SECONDS = 1.0, 10.0  # a login gets more time, because checking a password is slow
 SPAN = 10**12  # as in verdict.py
 AUTHORITY = "/etc/cluster/certificates/ca.pem"
 
@@ -103,7 +103,7 @@ def main() -> None:
     settings = json.loads(sys.argv[2])
     context = ssl.create_default_context(cafile=AUTHORITY)
     context.load_cert_chain(*(f"{settings['certificate']}/{name}.pem" for name in ("cert", "key")))
-    # zookeeper_client.py, if it precedes this text
+    # For ZooKeeper, the caller prepends zookeeper_client.py to this script, so the class ZooKeeper exists.
     client = globals().get("ZooKeeper", Etcd)(settings, context, sys.stdin.read().strip())
     if sys.argv[1] == "read":
         print(*client.rows(), sep="\n")

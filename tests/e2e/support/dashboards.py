@@ -1,4 +1,4 @@
-"""Sends the queries of all dashboards to a running Prometheus. Only some of them may return no data."""
+"""Sends the queries of all dashboards to a running Prometheus. Most of them must return data."""
 
 import base64
 import json
@@ -46,7 +46,7 @@ class Asked:
         where: The dashboard and its panel or variable.
         what: The PromQL expression or the metric.
         came: The number of rows that Prometheus returned, or its error.
-        may_be_empty: Whether no rows are an acceptable result.
+        may_be_empty: Whether an empty result is acceptable.
     """
 
     where: str
@@ -67,7 +67,7 @@ def filled(expr: str) -> str:
 
 
 def ask_all(stack: Stack, node: str) -> list[Asked]:
-    """Return the results of all queries of all dashboards, including those that this cluster does not need."""
+    """Return the results of all queries of all dashboards, even of dashboards that this cluster does not need."""
     topology = stack.workspace.topology
     panels = list(questions(topology))
     labels = [(each, variable) for each in DASHBOARDS for variable in each.variables]

@@ -26,7 +26,7 @@ SEED = int(os.environ.get("CLUSTER_SEED", "1"))
 DRILL = os.environ.get("CLUSTER_DRILL") == "1"  # set by `make drill`: all faults, and ten kills
 WRITERS = 16
 SETTLE_SECONDS = 180
-TABLES = itertools.count(int(time.time()))  # every fault uses a new table, also in a lab from an earlier run
+TABLES = itertools.count(int(time.time()))  # every fault uses a new table, even in a reused lab
 TABLE: list[tuple[str, ...]] = []  # (mode, fault, acknowledged, longest gap, verdict) of all faults of a session
 
 only_in_drills = pytest.mark.skipif(not DRILL, reason="make drill runs it")
@@ -127,7 +127,7 @@ class Database:
 
     def __post_init__(self) -> None:
         """Read the addresses, the password and the certificate authority."""
-        workspace = self.stack.workspace  # loading it takes a second of processor time
+        workspace = self.stack.workspace  # load it only once, because that takes a second of processor time
         self.peek = Peek(self.stack.lab)
         self.addresses = {node: workspace.inventory.host(node).address for node in self.nodes}
         self.learn()
@@ -236,7 +236,7 @@ class Database:
 
     @contextmanager
     def ledger(self, pause: float = 0.05) -> Iterator[tuple[Ledger, str]]:
-        """Run a ledger with its own table. pause: seconds between the rows of a writer."""
+        """Run a ledger with its own table. Each writer waits `pause` seconds between rows."""
         table = f"ledger_{next(TABLES)}"
         with closing(self.connect()) as connection:
             prepare(connection, table)

@@ -1,4 +1,4 @@
-"""Faults of databases while clients write. Each fault also ends itself, and works in all modes.
+"""Faults of databases while clients write. Each fault cleans up after itself, and works in all modes.
 
 The writer is the database node that takes the writes.
 """
@@ -37,7 +37,7 @@ MOVE_BACK = (
     "find /var/lib/mysql -mindepth 1 -delete; cp -a /var/lib/mysql.big/. /var/lib/mysql/; "
     "rm -rf /var/lib/mysql.big; systemctl start {unit}; {look}"
 )
-RESTART_UNITS = "systemctl try-restart 'cluster-doorbell*' 'cluster-room*'"  # to see the new mount
+RESTART_UNITS = "systemctl try-restart 'cluster-doorbell*' 'cluster-room*'"  # so that they see the new mount
 Fault = Callable[[Ledger], object]
 
 
@@ -109,7 +109,7 @@ def server_killed(database: Database) -> Fault:
 
 
 def powered_on(database: Database, order: str, writer: str, lost: str) -> None:
-    """Start all nodes except `lost` after all have failed. `order` is one of ORDERS."""
+    """After all nodes have failed, start every node except `lost`. `order` is one of ORDERS."""
     nodes = [node for node in database.nodes if node != lost]
     if order == AT_ONCE:
         with ThreadPoolExecutor() as pool:  # a node may wait for the others while it boots
@@ -125,7 +125,7 @@ def powered_on(database: Database, order: str, writer: str, lost: str) -> None:
 
 
 def away(database: Database, name: str) -> Fault:
-    """Give the writer a fault of `cluster drill` until another node has taken over, and for some more time."""
+    """Give the writer a fault of `cluster drill` until AWAY_SECONDS after another node has taken over."""
 
     def fault(ledger: Ledger) -> None:
         writer = database.writer()
@@ -154,7 +154,10 @@ def cut_off(database: Database) -> Fault:
 
 
 def two_in_a_row(database: Database) -> Fault:
-    """Kill the writer, and then the node that took over. In modes with elections, the first is still down."""
+    """Kill the writer, and then the node that took over.
+
+    In modes with elections, the first node is still down when the second is killed.
+    """
 
     def fault(ledger: Ledger) -> None:
         first = database.writer()
@@ -181,7 +184,7 @@ def two_in_a_row(database: Database) -> Fault:
 
 @contextmanager
 def small_disk(database: Database) -> Iterator[str]:
-    """Move the data of a node to a small disk, and make it the writer."""
+    """Move the data of a node to a small disk, and make that node the writer."""
     database.settle()
     before = database.writer()
     node, unit = database.others(before)[0], database.mode.unit
@@ -211,7 +214,7 @@ def disk_full(database: Database, node: str) -> Fault:
 
 
 def old_data(database: Database) -> Fault:
-    """Restart a node that is not the writer with an older copy of its data."""
+    """Replace the data of a node other than the writer with an older copy, and restart that node."""
 
     def fault(ledger: Ledger) -> None:
         node, unit = database.others(database.writer())[0], database.mode.unit

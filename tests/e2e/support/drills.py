@@ -29,7 +29,7 @@ ROWS = (
     f"systemctl is-active {TIMER}.timer | grep -x active; mariadb -BN -e \"SHOW DATABASES LIKE '{SCHEMA}'; "
     f"SELECT user FROM mysql.user WHERE user = '{ACCOUNT}'\" 2>&1; true"
 )
-# These drills miss the default limit of failed requests: see "Drills" in docs/explanation/figures.md.
+# These drills exceed the default limit of failed requests: see "Drills" in docs/explanation/figures.md.
 KNOWN_MISSES = {
     f"load-balancer/edge/{fault}" for fault in ("node-deaf", "node-mute", "process-frozen", "packets-lost")
 }
@@ -46,7 +46,7 @@ def drill(stack: Stack, *words: str, seconds: float = 1800) -> Done:
 
 
 def meet_the_objectives(done: Done) -> None:
-    """Fail unless all drills have passed. If there are only known misses, that is an expected failure."""
+    """Fail unless all drills have passed. If the only failures are KNOWN_MISSES, mark the test as xfail."""
     rows = done.json["drills"]
     assert {row["verdict"] for row in rows} <= {"passed", "failed"}, done
     misses = [(row["drill"], reason) for row in rows for reason in row["reasons"]]
@@ -60,7 +60,7 @@ def kill_drill(stack: Stack, name: str, since: str, moment: float) -> None:
     nodes, databases = stack.workspace.topology.nodes, stack.workspace.topology.databases.values()
     process = start("drill", name, "-C", stack.folder, "--plain")
     assert process.stderr
-    lines = (line for line in process.stderr if name in line)  # they say "a node" until the node is chosen
+    lines = (line for line in process.stderr if name in line)  # lines say "a node" until one is chosen
     assert any(since == "start" or "a node" not in line for line in lines), f"{name} ended before its {since}"
     time.sleep(moment)
     assert process.poll() is None, f"{name} had ended after {moment:.1f} s"
@@ -79,7 +79,7 @@ def kill_drill(stack: Stack, name: str, since: str, moment: float) -> None:
 
 
 def lose_control_machine(stack: Stack, name: str, node: str) -> None:
-    """Kill a drill and all its processes while a node has the fault, and wait until the node has ended it."""
+    """Kill a drill and all its processes while a node has the fault, and wait for the fault to end."""
     process = start("drill", name, "-C", stack.folder, "--plain")
     wait_for("the fault", lambda: remains(stack, node, f"ls {FOLDER}/begun 2>/dev/null; true"), 60, every=0.5)
     os.kill(process.pid, signal.SIGSTOP)

@@ -1,4 +1,4 @@
-"""Checks that dumps made under load are consistent, complete, and load equally on every node."""
+"""Checks that dumps made under load are consistent and complete, and give every node the same rows when loaded."""
 
 import gzip
 import os
@@ -45,7 +45,7 @@ def check_consistent_dump(shop: Shop, backups: Backups, rows: int, folder: Path)
 
 
 def shared(shop: Shop, position: str) -> str:
-    """Return the part of a position that all nodes share. In Galera, each node also has numbers of its own."""
+    """Return the part of a position that all nodes share. In Galera, each node also has its own GTID domain."""
     if ":" in position:
         return position
     domain = shop.stack.on(

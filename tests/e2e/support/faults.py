@@ -24,7 +24,7 @@ def injected(stack: Stack, drill: str, node: str, unit: str = "") -> Iterator[No
     """Give a node the fault of a drill, such as "database/main/process-frozen", until the end of the block.
 
     Args:
-        unit: The systemd unit to hit instead of the server of the service.
+        unit: The systemd unit that gets the fault. By default, this is the unit of the service's server.
     """
     workspace = stack.workspace
     [found] = catalogue.named(catalogue.drills(workspace.topology), drill)

@@ -40,7 +40,7 @@ CASES: tuple[tuple[str, Series, Series], ...] = (
     ("NodeDown", {UP: 0}, {UP: 0, 'up{job="haproxy",instance="lb1"}': 1}),
     ("UnitInactive", {UNIT.format("active"): 0}, {UNIT.format("active"): 1}),
     ("UnitFailed", {UNIT.format("failed"): 1}, {UNIT.format("failed"): 1, UNIT.format("active"): 0}),
-    ("DiskFull", disk(100, 15, 9), disk(100, 15, 11)),  # like df, without root's reserve
+    ("DiskFull", disk(100, 15, 9), disk(100, 15, 11)),  # root's reserve is left out, as in df
     (
         "ClockOff",
         {'cluster_clock_offset_seconds{instance="db1"}': -0.2},
@@ -129,7 +129,7 @@ STATES: tuple[tuple[Series, int | None, int], ...] = (
     (WELL, 0, 0),
     ({**WELL, UP: 0}, 2, 2),
     ({**WELL, 'cluster_unit_active{instance="lb1",unit="haproxy"}': 0}, 1, 2),
-    ({**WELL, **servers("shop", {("lb2", "lb1"): "DOWN"})}, 1, 2),  # although its own units run
+    ({**WELL, **servers("shop", {("lb2", "lb1"): "DOWN"})}, 1, 2),  # lb1 warns even though its units run
     ({**WELL, 'ALERTS{instance="lb1",alertname="MemoryShort",alertstate="firing",severity="warning"}': 1}, 0, 1),
     ({**WELL, 'ALERTS{instance="lb1",alertname="DiskFull",alertstate="firing",severity="critical"}': 1}, 0, 2),
     ({**WELL, 'ALERTS{instance="lb1",alertname="DiskFull",alertstate="pending",severity="critical"}': 1}, 0, 0),

@@ -97,7 +97,7 @@ def failover_killed(database: Database, point: int, way: str) -> Fault:
         database.stack.on(lost, ENDED.format(database.mode.unit))
         killed_and_mended(database, ledger, "failover", point, way)
         database.stack.on(lost, f"systemctl start {database.mode.unit}")
-        if database.writer() != lost:  # after an early kill, `up` starts the server as the primary again
+        if database.writer() != lost:  # if the failover was killed early, `up` made `lost` the primary again
             comes_back(database, lost)
         brought_up(database)
 

@@ -10,7 +10,10 @@ from .data_tier import SEED
 
 @dataclass(frozen=True)
 class Moment:
-    """When to send a signal: some seconds after a number of nodes is done, or after a later start."""
+    """When to send the signal `number`: `seconds` after `done` nodes are upgraded.
+
+    If that many nodes are already upgraded when a run starts, the time counts from the start of the run.
+    """
 
     done: int
     seconds: float
@@ -18,7 +21,7 @@ class Moment:
 
 
 def moments(name: str, count: int, nodes: int, span: float) -> list[Moment]:
-    """Return random moments in their order. span: about the seconds that the change of one node takes."""
+    """Return random moments in chronological order. `span` is roughly the seconds needed to upgrade one node."""
     chance, signals = random.Random(f"{SEED} {name}"), (signal.SIGINT, signal.SIGKILL)
     return [Moment(each * nodes // count, chance.uniform(1, span), signals[each % 2]) for each in range(count)]
 
@@ -38,7 +41,10 @@ class Interruptions:
         self.sent = self.due = None
 
     def __call__(self, line: str) -> signal.Signals | None:
-        """Return the signal to send now, if any. The last node cannot end the upgrade while moments are left."""
+        """Return the signal to send now, if any.
+
+        Once the last node is done, the signal is due at once, so that the upgrade cannot end with moments left.
+        """
         if line.endswith("  works\n"):
             self.done.add(line.split()[1])
         if self.sent or not self.left or len(self.done) < self.left[0].done:

@@ -5,8 +5,8 @@ They are containers, but not a lab of `cluster`. To use them by hand:
     python -m tests.e2e.support.machines up trial 10.89.150.0/24 a=trixie b=bookworm    prints a topology
     python -m tests.e2e.support.machines down trial                                     removes the machines
 
-To test a machine in use, install the software in the running machine, not in the image: an overlay refuses to
-rename directories of the image.
+To test a machine that already runs services, install them in the running machine, not in the image. The overlay
+file system cannot rename directories that come from the image.
 """
 
 import hashlib
@@ -174,7 +174,7 @@ def at_ipv6(subnet: str, address: str) -> list[str]:
 
 
 def down(name: str) -> None:
-    """Remove the machines with this name, their network, and their state on this machine, such as host keys."""
+    """Remove the machines of cluster `name`, their network, and their state on this host, such as host keys."""
     engine = Engine.detect("podman")
     engine.remove([each.name for each in engine.containers(f"{LABEL}={name}")])
     if names := list(engine.networks(f"{LABEL}={name}")):

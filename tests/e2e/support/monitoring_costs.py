@@ -1,6 +1,6 @@
 """Memory and processor time of the monitoring on a node, including child processes.
 
-Memory is the proportional set size (proc(5)): shared memory counts in part for each process.
+Memory is the proportional set size (proc(5)): shared memory is divided among the processes that use it.
 """
 
 import time

@@ -61,7 +61,7 @@ class ObjectStore:
 
     @contextmanager
     def frozen(self) -> Iterator[None]:
-        """Pause the store, so that it accepts connections without an answer, and continue it at the end."""
+        """Pause the store, so that it accepts connections but never responds. Resume it at the end."""
         self.stack.lab.pause(NODE)
         try:
             yield

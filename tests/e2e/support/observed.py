@@ -17,9 +17,10 @@ from .command import cluster, start
 from .data_tier import Database
 
 LONGEST_GAP = 4.0  # seconds without an acknowledged write
-SILENCE = 1800  # seconds without a line, after which a command has failed
+SILENCE = 1800  # a command counts as failed if it prints nothing for this many seconds
 
-# Gets the new line of a command, or an empty one several times a second. Returns the signal to send, if any.
+# Is called with each line that a command prints, and with "" several times a second while it prints nothing.
+# Returns the signal to send to the command, if any.
 Interrupter = Callable[[str], signal.Signals | None]
 
 
@@ -34,7 +35,7 @@ class Clients:
     since: float = field(default_factory=time.monotonic)
 
     def tell(self, text: str) -> None:
-        """Print a line of the timeline, with what the clients saw since the one before."""
+        """Print a line of the timeline, with what the clients saw since the previous line."""
         now = time.monotonic()
         step = [each for each in self.ledger.records() if self.since - 1 <= each.moment <= now]
         pages = f"{sum(self.load.good.values())} pages, {len(self.load.bad)} failed"
@@ -60,7 +61,7 @@ class Clients:
 
 
 def next_line(lines: "queue.Queue[str | None]") -> str | None:
-    """Return the next line; an empty one if there is none for a moment, and None at the end."""
+    """Return the next line, "" if no line arrives within 0.2 seconds, or None at the end of the output."""
     try:
         return lines.get(timeout=0.2)
     except queue.Empty:

@@ -1,4 +1,4 @@
-"""Fast commands in lab nodes, without `podman exec`, which takes a tenth of a second of processor time.
+"""Fast commands in lab nodes. They avoid `podman exec`, because each call of it costs 0.1 s of processor time.
 
 These commands have more privileges than the node's own processes, so do not use them to test the node's limits.
 """
@@ -50,7 +50,7 @@ class Peek:
             return subprocess.CompletedProcess(words, 124, "", f"no answer within {timeout:g} s")
 
     def _is_up(self, node: str) -> bool:
-        """Return whether the known process still belongs to the container, because process ids are reused."""
+        """Return whether the cached process id still belongs to the container. The id might have been reused."""
         pid, container = self._known.get(node, ("", ""))
         try:
             return bool(pid) and container in Path(f"/proc/{pid}/cgroup").read_text()

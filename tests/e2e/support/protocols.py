@@ -1,4 +1,4 @@
-"""Clients of a load balancer for protocols that http.client does not have."""
+"""Load balancer clients for protocols that http.client does not support."""
 
 import socket
 import ssl
@@ -106,7 +106,7 @@ def certificate(address: tuple[str, int], name: str) -> bytes:
 
 
 def proxied(address: tuple[str, int], client: str) -> str:
-    """Return the response to a request that a proxy forwards for a client with the PROXY protocol."""
+    """Send a request with a PROXY protocol header that names `client`, and return the response."""
     with socket.create_connection(address, timeout=SECONDS) as connection:
         header = f"PROXY TCP4 {client} {address[0]} 5000 {address[1]}\r\n"
         connection.sendall(f"{header}GET / HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n".encode())

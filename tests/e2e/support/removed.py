@@ -1,4 +1,4 @@
-"""A check that the remaining nodes no longer know removed ones."""
+"""A check that the remaining nodes keep no references to removed nodes."""
 
 from collections.abc import Iterator
 from contextlib import contextmanager
@@ -13,7 +13,7 @@ def addresses(stack: Stack) -> set[str]:
 
 @contextmanager
 def leaving_no_trace(stack: Stack) -> Iterator[None]:
-    """Check that no file in /etc and no firewall rule names the address of a node that the block removes."""
+    """Check that no file in /etc and no firewall rule has the address of a node removed in the `with` block."""
     before = addresses(stack)
     yield
     gone = before - addresses(stack)

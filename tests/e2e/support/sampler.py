@@ -47,15 +47,15 @@ QUESTIONS = {
     "FROM information_schema.GLOBAL_STATUS WHERE VARIABLE_NAME = 'rpl_semi_sync_master_clients'",
     "replication (mysql)": f"SELECT @@read_only = 0 AND VARIABLE_VALUE > 0 AND {NONE_WAITS} AS yes "
     "FROM performance_schema.global_status WHERE VARIABLE_NAME = 'Rpl_semi_sync_source_clients'",
-    # Not super_read_only: it is off while a node is being cloned, but only root can write then.
+    # This checks read_only, because super_read_only is off during a clone, although only root can write then.
     "group_replication": "SELECT @@read_only = 0 AS yes",
 }
 FOLLOWS = {"replication": "SHOW SLAVE STATUS", "replication (mysql)": "SHOW REPLICA STATUS"}
 # A group member that was frozen or disconnected reports that it is writable, although it cannot commit. So the
-# sampler tries a write. It does not in mode `replication`: a disconnected primary would keep that write in its
-# binary log, and then differ from the new primary.
+# sampler tries a write. In mode `replication` it tries none, because a disconnected primary would keep that write
+# in its binary log, and then differ from the new primary.
 TABLE = "shop.sampler"
-WRITES = {"group_replication": f"REPLACE INTO {TABLE} VALUES (1, NOW(6))"}  # an unchanged row needs no commit
+WRITES = {"group_replication": f"REPLACE INTO {TABLE} VALUES (1, NOW(6))"}  # NOW(6) forces a real commit
 Spans = list[tuple[float, float]]  # (begin, end) as values of time.monotonic()
 
 
@@ -105,7 +105,7 @@ class Sampler:
         return two_writers(self.samples, self.addresses if self.words[2] else None)
 
     def _follow(self, node: str) -> None:
-        """Collect samples of one node, and start again after it was down."""
+        """Collect samples of one node, and restart the sampling after the node was down."""
         while not self._over.is_set():
             words = ("timeout", LONGEST, "python3", "-c", LOOP, *self.words)
             argv = self.lab.engine.argv("exec", "-i", f"{self.lab.name}-{node}", *words)

@@ -11,7 +11,8 @@ from ..conftest import Stack
 
 EVERY_TCP_PORT = range(1, 65536)
 SOME_UDP_PORTS = (53, 67, 68, 111, 123, 137, 161, 323, 500, 514, 546, 694, 1900, 5353, 5405, 8404)
-# Needs only Python. A port counts as open even if it refuses the connection: the firewall drops packets silently.
+# The scanner needs only Python. It counts a refused connection as an open port, because the firewall would have
+# dropped the packet silently.
 PROGRAM = """
 import errno, json, select, socket, sys, time
 target, protocol, ports = json.load(sys.stdin)
@@ -76,7 +77,7 @@ def calls(
 
 
 def declared(topology: Topology, scanner: Scanner, node: str, target: str, protocol: str) -> set[int]:
-    """Return the ports of a node's address that the topology opens for this source."""
+    """Return the ports that the topology opens to `scanner` on the node's address `target`."""
     return {
         each.port
         for each in cluster_of(topology).listeners()

@@ -1,4 +1,4 @@
-"""The lab of three nodes that the tests of operators, logs and the firewall share."""
+"""The three-node lab that is shared by the tests of operators, logs and the firewall."""
 
 import subprocess
 from pathlib import Path
@@ -42,7 +42,7 @@ def create_keys(folder: Path) -> Path:
     """
     folder.mkdir(exist_ok=True)
     for name in ("alice", "bob", "carol", "stranger", "short"):
-        if not (folder / name).exists():  # a lab from an earlier run still uses the old keys
+        if not (folder / name).exists():  # keep existing keys, because a reused lab still trusts them
             words = ["ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-C", name, "-f", str(folder / name)]
             subprocess.run(words, check=True)
     return folder

@@ -11,7 +11,7 @@ from ..conftest import Stack
 FOLDER = "/root/sysbench"  # sysbench reads its certificates from the current directory, with fixed names
 CERTIFICATES = "/etc/cluster/certificates"
 SECOND = re.compile(r"^([\d.]+) \[ \d+s \] .*? tps: ([\d.]+)", re.MULTILINE)
-# sysbench ends when it loses its connection, so this loop restarts it. Each line of the output gets a time.
+# sysbench ends when it loses its connection, so this loop restarts it. Each output line gets a timestamp.
 LOOP = """cd {folder}; rm -f over; end=$((SECONDS + {seconds}))
 while [ $SECONDS -lt $end ] && [ ! -e over ]; do
   {sysbench} --time=$((end - SECONDS)) run; sleep 0.2
@@ -59,11 +59,11 @@ class Bench:
     began: float = 0.0
 
     def stop(self) -> None:
-        """Stop it early."""
+        """Stop sysbench early."""
         self.target.stack.on(self.target.node, f"touch {FOLDER}/over; pkill -x sysbench || true")
 
     def wait(self, limit: float) -> None:
-        """Wait until it ends, and read its results."""
+        """Wait until sysbench ends, and read its results."""
         output, _ = self.process.communicate(timeout=limit)
         found = [(float(moment), float(tps)) for moment, tps in SECOND.findall(output)]
         assert found, output[-2000:]

@@ -1,6 +1,6 @@
 """Throughput, latency and processor time of a load balancer, compared with a minimal configuration.
 
-The minimal configuration passes the address of the client, which every application needs, and nothing else.
+The only feature of the minimal configuration is X-Forwarded-For, because every application needs that header.
 Both processes run on the same node with the same servers. Each round measures them in the order ABBA, so that
 other work on the machine affects both.
 """

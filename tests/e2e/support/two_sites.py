@@ -17,13 +17,13 @@ from ..conftest import Stack
 from .command import Done, cluster, start, wait_for
 from .data_tier import DRILL, SEED, TABLES, WRITERS
 
-ROWS = 100 if DRILL else 20  # rows that show that clients are writing
+ROWS = 100 if DRILL else 20  # wait for this many rows to be sure that clients are writing
 NAMES = {"east": "main", "west": "main-west"}  # the database at each site
 OTHER = {"east": "west", "west": "east"}
-# Seconds between the rows of a writer. One thread at the other site applies the rows of all writers, and in
-# `make test` it shares the processors with another lab.
+# Seconds between the rows of a writer. The pause lets the other site keep up, where one thread applies the rows of
+# all writers. It is longer in `make test`, because another lab shares the processors.
 PAUSE = 0.2 if DRILL else 1.5
-MYSQL_PAUSE = 0.6  # six MySQL servers on two cores cannot apply more
+MYSQL_PAUSE = 0.6  # six MySQL servers on two cores cannot apply rows any faster
 
 
 class TwoSites:
@@ -95,7 +95,7 @@ class TwoSites:
 
     @contextmanager
     def ledger(self, site: str, pause: float = 0) -> Iterator[Ledger]:
-        """Let clients write to a new table through the load balancer of a site."""
+        """Run clients that write to a new table through the load balancer of a site."""
         table, address = f"ledger_{next(TABLES)}", self.addresses[site]
         with closing(
             connect(address, self.port, "shop", self.password, "shop", trusting(self.authority), 30)
@@ -113,7 +113,7 @@ class TwoSites:
         return verdict(ledger.records(), self.rows(ledger.table, *NAMES), ledger.ended)
 
     def stop_following(self) -> None:
-        """Stop the services at the western site, so that it neither replicates nor asks the other site."""
+        """Stop replication and cluster-sites.service at site `west`, so that it no longer contacts `east`."""
         stop = "STOP REPLICA FOR CHANNEL 'site'" if self.engine == "mysql" else "STOP SLAVE 'site'"
         for node in self.data_nodes["west"]:
             self.stack.peek.run(node, ["systemctl", "stop", "cluster-sites"])
@@ -144,7 +144,7 @@ class TwoSites:
             list(pool.map(self.stack.lab.start, self.nodes[site]))
 
     def wait_for_reports(self, site: str) -> None:
-        """Wait until the nodes of a site that has started can be asked."""
+        """After a site has started, wait until each of its database nodes has written its state file."""
 
         def reported() -> bool:
             answers = (
