@@ -29,7 +29,7 @@ def add_listed(source: Path, wanted: Sequence[str], like: str | None, site: str 
     if like:
         workspace.host(like)
     settings = new_nodes(source, wanted, workspace.topology, like)
-    if not settings:  # the topology is still applied, because the command may repeat one that failed
+    if not settings:  # apply the topology anyway: the user may be retrying after a failure
         click.echo(f"every machine of {source} is in {workspace.paths.topology}", err=True)
 
     def edited(text: str) -> str:
@@ -67,7 +67,7 @@ def new_nodes(
         each.name.lower(): node(each, address(each), topology.ssh.model_copy(update=copied)) for each in new
     }
     if like and any("ssh" in entry for entry in entries.values()):
-        # Each node is added as a copy of the previous one, so it needs its own settings, even empty ones.
+        # Each node is copied from the previous one. Always set `ssh`, so that it is not copied too.
         entries = {name: {**entry, "ssh": copied | entry.get("ssh", {})} for name, entry in entries.items()}
     return {name: {key: flow(value) for key, value in entry.items()} for name, entry in entries.items()}
 

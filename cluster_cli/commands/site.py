@@ -12,7 +12,7 @@ def command() -> None:
     \b
     cluster site switch west               move the writes of databases to west, without a loss
     cluster site promote west              let west take the writes after the other site was lost
-    cluster site rejoin east               let east follow again, and save its extra writes
+    cluster site rejoin east               make east a replica again; save writes that only it has
     cluster site writes east               show the writes that rejoin saved
     cluster site cut west                  in a lab: drop all packets to and from other sites
     cluster site reconnect                 end the cut

@@ -93,7 +93,7 @@ def rejoin(site: str, clone: bool, **rest: Any) -> None:
     run_on_sites("site-rejoin", operation, None, site, {"clone": clone}, **rest)
 
 
-@click.command(short_help="Show the writes that a site had and the other one lacked.")
+@click.command(short_help="Show the unreplicated writes that `rejoin` saved.")
 @site_argument
 @click.option("--sql", is_flag=True, help="Print the latest saved writes as SQL. Lines with ### show each row.")
 @cluster_option

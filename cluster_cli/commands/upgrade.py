@@ -45,9 +45,9 @@ def command(context: click.Context, /, **options: Any) -> None:
     package mirrors still have them. Repeat the command to continue, even after an
     interruption. Packages on hold (apt-mark hold) are not changed.
 
-    With --release, the containers of a lab are created again, and get their data from the
-    other nodes. Existing machines are upgraded in place. Alternatively, replace them one by
-    one with `cluster node replace`, in the order that the plan shows.
+    With --release, each container of a lab is recreated in turn, and gets its data from the
+    other nodes. Outside a lab, machines are upgraded in place. You can instead replace each
+    machine with `cluster node replace`, in the order that the plan shows.
 
     \b
     cluster upgrade --dry-run              show the plan for security updates

@@ -47,7 +47,7 @@ class CalendarFormat(TextFormat):
                 if end and number(end) < number(begin):
                     raise ValueError(f"{match[0]} in {shown(value)} ends before it begins (list the values)")
                 if step and not 0 < int(step) <= last - number(begin):
-                    raise ValueError(f"{match[0]} in {shown(value)} has no second value (the last one is {last})")
+                    raise ValueError(f"{match[0]} in {shown(value)} never repeats (the field's maximum is {last})")
         return value
 
 

@@ -1,14 +1,14 @@
-"""Control the sites of databases on this node. Usage: sites STEP [ARGUMENT ...]
+"""Manage this node's part in databases with two sites. Usage: sites STEP [ARGUMENT ...]
 
   run                      run the service
-  healthy                  fail if the service does not report the state
+  healthy                  fail if the service's status file is missing or out of date
   record PAIR < RECORD     store a record, unless a newer one is stored
   confirm PAIR TERM        let this site take writes without asking the other site
-  wake                     check the server at once, and fail if it then takes no writes
+  wake                     make the service check the server now; fail if the server still refuses writes
   save PAIR FORK NAME      save the transactions after the position FORK to a file
   fetch PAIR NODE          receive a copy of the data from a node of the other site
   stop PAIR SEED TIME      stop the server, and prevent its start
-  put PAIR seed|other      move the data aside; on the seed, use the copy
+  put PAIR seed|other      move the data directory aside; on the seed node, replace it with the fetched copy
   begin PAIR               start the server on the copy
   release PAIR             allow the server to start again
 
@@ -43,12 +43,12 @@ def check_health() -> None:
 
 
 def record(name: str) -> dict[str, Any]:
-    """Store the record on standard input, and return the newest record."""
+    """Read a record from standard input, and store it unless the stored one is newer. Return the newer one."""
     return asdict(store.keep_newer(read_pair(name).name, Record(**json.load(sys.stdin))))
 
 
 def wake() -> None:
-    """Ask the service to check the server now. Raises RefusedError if the server then takes no writes."""
+    """Ask the service to check the server now. Raises RefusedError if the server still refuses writes."""
     if not wait_for_service(Server()):
         raise RefusedError("the server takes no writes")
 

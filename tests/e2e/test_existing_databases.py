@@ -1,4 +1,4 @@
-"""Machines whose database server was in use before the cluster: all rows are kept.
+"""Machines whose database server is already in use: all rows are kept.
 
 `make test` runs one short test. `make drill` runs all other combinations.
 """

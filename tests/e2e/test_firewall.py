@@ -204,7 +204,7 @@ SHUT = HEAD + (
 
 @pytest.fixture
 def shutting_out(lab: Stack, tmp_path: Path) -> list[str]:
-    """Return an ansible-playbook command that loads rules that block SSH but are declared to allow it."""
+    """Return an ansible-playbook command that blocks SSH, although its argument `rules` claims to allow SSH."""
     claim = {"name": "ssh", "who": "SSH", "protocol": "tcp", "port": 22, "addresses": [], "limited": False}
     args = {"content": SHUT, "rollback": ROLLBACK, "rules": [{**claim, "sources": ["0.0.0.0/0"]}]}
     tasks = [{"cluster.core.firewall": args}]

@@ -11,8 +11,8 @@ kernel     values of all configured settings
 addresses  hostname, interfaces, addresses and routes, without virtual IPs
 databases  settings, accounts, schemas and members of database servers; standby copies and backup repositories
 
-If any kind differs, all roles are applied, even if no role caused the difference. If only `databases` differs,
-only the roles of databases are applied.
+If only `databases` differs, only the roles of databases are applied. Any other difference applies all roles, even
+a difference in something that no role manages.
 """
 
 import hashlib
@@ -161,7 +161,7 @@ def elsewhere(ledger: Row) -> Iterator[object]:
 def units(started: Iterable[str]) -> Iterator[object]:
     """Yield a row for each service that a role started or that starts at boot.
 
-    A one-shot service, as started by timers, only counts if it failed.
+    For a one-shot service, the row shows whether it failed, but not when it ran.
     """
     wanted = {path.name for path in Path("/etc/systemd/system").glob("*.wants/*")}
     for known in shown({*wanted, *started}):

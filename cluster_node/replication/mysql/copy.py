@@ -157,9 +157,7 @@ def watch(connection: int, errors: list[str]) -> None:
         expected, received = row["expected"] or 0, row["received"] or 0
         free = shutil.disk_usage(paths.DATA).free
         if expected - received > free and not errors:
-            errors.append(
-                f"there is no room: {expected - received >> 20} MB are still to be copied, {free >> 20} MB are free"
-            )
+            errors.append(f"there is no room: {expected - received >> 20} MB are needed, {free >> 20} MB are free")
             server.execute(f"KILL {connection}")
     except pymysql.MySQLError:
         return  # the server is restarting

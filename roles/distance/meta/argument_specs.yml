@@ -16,4 +16,4 @@ argument_specs:
       distance_moving_addresses:
         type: list
         elements: str
-        description: Virtual IPs that can be at this site or at another one. Packets from them are delayed by the sender.
+        description: Virtual IPs that can be at this site or at another one. Their holder delays what it sends to other sites.

@@ -26,10 +26,12 @@ argument_specs:
             description: Path of the health page, which returns status 200 while the web server works.
           site:
             type: str
+            required: true
             description: Directory with the pages, on the control machine. '' selects a small default page.
           upstream:
             type: str
-            description: URL of an application that receives all requests except those for the health page.
+            required: true
+            description: URL of an application that receives all requests except those for the health page, or ''.
           config:
             type: str
             description: Additional lines for the server block of nginx, or the VirtualHost of apache.

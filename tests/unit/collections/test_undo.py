@@ -77,7 +77,7 @@ def test_previous_services_stay_stopped_if_other_nodes_continue() -> None:
     found = units.Units(systemd, changes, known, ["apache2.service"], restart_previous=False)
     running, kept = found.restore(found.changed)
     assert running == ["chrony.service"]
-    assert [text.partition(",")[0] for text in kept] == ["keepalived.service ran before the cluster"]
+    assert [text.partition(",")[0] for text in kept] == ["keepalived.service ran before the installation"]
     assert systemd.asked[1:] == ["disable apache2.service", "disable keepalived.service", "start chrony.service"]
 
 

@@ -36,7 +36,7 @@ def test_lines_of_a_frontend_stay(monkeypatch: pytest.MonkeyPatch, line: str) ->
     text, _ = result(monkeypatch, f"  bind *:80\n  {line}", "  timeout client 30s")
     assert line in text
     text, _ = result(monkeypatch, defaults=f"  timeout client 30s\n  {line}")
-    assert line in text or "timeout" in line
+    assert line in text or (line, "client: 5s" in text) == ("timeout client 5s", True), text
 
 
 @pytest.mark.parametrize(

@@ -16,7 +16,7 @@ WAITING, RUNNING = "ActiveState=failed\nJob=7", "ActiveState=activating\nJob=7"
     ("last", "problem"),
     [("ActiveState=inactive\nJob=", ""), ("ActiveState=failed\nJob=", "failed when"), (RUNNING, "did not end")],
 )
-def test_a_repeated_job_is_a_problem_if_it_fails_or_does_not_end(
+def test_a_problem_is_reported_if_the_rerun_of_a_job_fails_or_hangs(
     last: str, problem: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     states = iter([WAITING, "", RUNNING, last])  # the empty answer is from an unreachable node

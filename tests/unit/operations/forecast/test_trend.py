@@ -1,6 +1,7 @@
 """On generated series whose future is known, forecasts find the real trend and no false one.
 
-A series has a value every quarter of an hour, with noise. The forecast sees only the first days, in blocks.
+A series has a value every quarter of an hour, with noise. The forecast gets only the first days, with one
+value for each block of several hours.
 CLUSTER_SEEDS: number of series of each kind (20 by default, and 200 for docs/explanation/figures.md).
 """
 
@@ -150,7 +151,7 @@ class Tally:
 
 
 def generated(kind: Kind, seed: int, days: int = DAYS) -> tuple[Values, float]:
-    """Return the last days of a series as shares of the limit, and the later block in which it reaches the limit.
+    """Return the history of a series as fractions of the limit, and the future block in which it reaches it.
 
     That block is AHEAD if the series does not reach the limit within the forecast.
     """

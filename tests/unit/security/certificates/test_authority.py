@@ -205,7 +205,10 @@ def test_an_issuing_authority_is_usable_until_it_expires_or_its_scope_changes(
     assert why() == why(above=None) == why(days=500) == ""
     assert why(Scope(frozenset({"web.shop.internal"}), frozenset({"10.0.0.5/32"}))) == ""
     assert why(days=731) == "it has expired"
-    assert why(Scope(frozenset({"lb9"}), frozenset({"10.1.0.0/24"}))) == "it is not allowed to certify 10.1.0.0/24, lb9"
+    assert (
+        why(Scope(frozenset({"lb9"}), frozenset({"10.1.0.0/24"})))
+        == "it is not allowed to certify 10.1.0.0/24, lb9"
+    )
     assert why(above=new_root("shop", NOW).certificate) == "another root signed it"
 
 

@@ -2,9 +2,9 @@
 
 import json
 import re
+from collections import Counter
 from collections.abc import Iterator
 from importlib import import_module
-from collections import Counter
 from pathlib import Path
 from typing import Any
 

@@ -85,7 +85,7 @@ class Units:
             systemctl(self.module, "unmask", *masked_by_cluster)
 
     def restore(self, names):
-        """Restore the state that units had before the cluster.
+        """Restore the state that units had before the cluster was installed.
 
         Return the units that run again, and a message for each unit that does not start.
         """
@@ -106,14 +106,14 @@ class Units:
                 running.append(name)
             else:
                 failed.append(
-                    f"{name} ran before the cluster and does not start: {output}; see journalctl -u {name}"
+                    f"{name} ran before the installation, but does not start: {output}; see journalctl -u {name}"
                 )
         return running, failed
 
     def disable(self, name):
-        """Prevent a unit from starting at the next boot. Return a message if it ran before the cluster."""
+        """Prevent a unit from starting at the next boot. Return a message if it was running originally."""
         systemctl(self.module, "disable", name)
-        text = f"{name} ran before the cluster, and stays stopped: it could disturb the other nodes"
+        text = f"{name} ran before the installation, and stays stopped: it could disturb the other nodes"
         return [text] if self.ran_before(name) else []
 
     def restore_enablement(self, name):

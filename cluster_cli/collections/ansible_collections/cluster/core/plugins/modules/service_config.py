@@ -204,7 +204,7 @@ class Service:
         return "none"
 
     def is_first_change_of_existing(self):
-        """Return whether the service ran before the cluster, has not been changed yet, and must not restart."""
+        """Return whether the service was already running, has not been changed yet, and must not restart."""
         if self.params["restart_existing"]:
             return False
         known = ledger.read()

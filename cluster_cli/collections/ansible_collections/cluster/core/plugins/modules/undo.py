@@ -147,7 +147,7 @@ def restore_modes(changes):
 
 
 def restore_names(initial):
-    """Restore the host name and time zone. `initial_state.localtime` describes the recorded time zone."""
+    """Restore the host name and time zone. See `initial_state.localtime` for the format of the time zone."""
     socket.sethostname(initial["hostname"])
     if initial["localtime"] is not None and os.path.islink("/etc/localtime"):
         os.unlink("/etc/localtime")
@@ -180,10 +180,10 @@ def undo(module, changes):
 
 
 def restore_services(module, units, changes):
-    """Purge and reinstall packages, and restore the services from before the cluster.
+    """Purge and reinstall packages, and restore the services that the machine originally had.
 
-    Return the units that run again, and a message for everything that stays. Without a record of the initial
-    state, services are started only after the purge, when the services of purged packages are gone.
+    Return the units that run again, and a message for everything that stays. If the initial state was not
+    recorded, purge first, so that no service of a purged package is started.
     """
     before_purge, after_purge = (units.changed, []) if units.initial else ([], units.changed)
     restarted, kept = units.restore(before_purge)
@@ -203,7 +203,7 @@ def main():
     )
     changes = ledger.read()
     if module.check_mode or not any(changes.values()):
-        if not module.check_mode:  # accepted.json exists if `up` ended before its first change
+        if not module.check_mode:  # an `up` that changed nothing may still have written accepted.json
             shutil.rmtree(ledger.FOLDER, ignore_errors=True)
         module.exit_json(changed=any(changes.values()), removed=changes)
     restarted, kept = undo(module, changes)
