@@ -1,8 +1,8 @@
 """The steps of `cluster node remove`: hand over the node's services, uninstall them, and edit the topology."""
 
-from collections.abc import Collection, Mapping, Sequence
+from collections.abc import Callable, Collection, Mapping, Sequence
 from dataclasses import asdict
-from functools import reduce
+from functools import partial, reduce
 
 import click
 
@@ -23,7 +23,7 @@ from cluster_cli.operations.topology_change import Refusal, change
 from cluster_cli.operations.up import CONTACT
 from cluster_cli.operations.upgrade.losses import losses
 from cluster_cli.render.cluster import cluster_of
-from cluster_cli.render.node_edits.removing import remove, remove_services
+from cluster_cli.render.node_edits.removing import remove, remove_references, remove_services
 from cluster_cli.render.workspace import Workspace, short_path
 from cluster_cli.runs.outcome import errors
 from cluster_cli.runs.run import recorded
@@ -141,16 +141,31 @@ def retire(
             text = remove_services(text, node, tuple(databases(workspace.topology).get(node, ())))
         return reduce(remove, silent, text)
 
-    changed = change(workspace, nodes, without_services, refusal(workspace, nodes))
-    if changed.difference:
-        changed.write(workspace.paths.lock)
-    if not answering:
-        return True
     steps = [("load_balancer",), ()] if is_server(workspace.topology, answering) else [()]
-    for only in steps:
-        if apply_topology(options, result, only=only, last=False).converged.stopped:
-            return False
-    return workspace.topology.is_lab or uninstall(answering, options, result)
+    for edit in (*early_departures(workspace.topology, answering), without_services):
+        changed = change(Workspace.open(options.cluster), nodes, edit, refusal(workspace, nodes))
+        if changed.difference:
+            changed.write(workspace.paths.lock)
+        for only in steps if answering else ():
+            if apply_topology(options, result, only=only, last=False).converged.stopped:
+                return False
+    return not answering or workspace.topology.is_lab or uninstall(answering, options, result)
+
+
+def early_departures(topology: Topology, nodes: Sequence[str]) -> list[Callable[[str], str]]:
+    """Return the edits that take all nodes but the last out of the services that nodes leave one at a time.
+
+    Each edit must be applied before the next one. An edit changes nothing if an interrupted command has made it.
+    """
+    members = cluster_of(topology).members()
+    paths = [group.leave_in_turn for group in members if group.leave_in_turn and {*nodes} & {*group.nodes}]
+
+    def without(node: str, text: str) -> str:
+        for path in paths:
+            text = remove_references(text, node, below=path)
+        return text
+
+    return [partial(without, node) for node in nodes[:-1]] if paths else []
 
 
 def is_server(topology: Topology, nodes: Sequence[str]) -> bool:

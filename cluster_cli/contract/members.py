@@ -53,6 +53,7 @@ class Members:
         instead: The hint to show if removing a node would make the topology invalid. "{node}" in the hint is
             replaced by the node's name. By default, the hint is to add another node.
         leaves_first: Whether a lab node must leave the service before its container is deleted.
+        leave_in_turn: If nodes must leave the service one at a time, the path of the service in the topology.
     """
 
     kind: str
@@ -70,6 +71,7 @@ class Members:
     lost: Mapping[str, str] = field(default_factory=dict)
     instead: str = ""
     leaves_first: bool = False
+    leave_in_turn: tuple[str, ...] = ()
 
     @property
     def title(self) -> str:

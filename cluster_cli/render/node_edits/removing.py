@@ -55,14 +55,16 @@ def remove_services(text: str, node: str, databases: tuple[str, ...]) -> str:
     return text
 
 
-def remove_references(text: str, node: str, *, except_in: str = "") -> str:
+def remove_references(text: str, node: str, *, except_in: str = "", below: tuple[str, ...] = ()) -> str:
     """Remove all references to a node, except for those in lists with the field name `except_in`.
 
-    Raises ClusterError if a list that needs at least one node would become empty.
+    With `below`, only the references below this path are removed. Raises ClusterError if a list that needs at
+    least one node would become empty.
     """
 
     def found() -> list[Reference]:
-        return [each for each in references(text, node) if each.single or each.path[-2] != except_in]
+        inside = (each for each in references(text, node) if each.path[: len(below)] == below)
+        return [each for each in inside if each.single or each.path[-2] != except_in]
 
     if alone := [
         each.path[:-1] for each in found() if expand(each.word) == [node] and not positions_to_delete(each)

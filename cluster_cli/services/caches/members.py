@@ -37,7 +37,7 @@ def redis_members(topology: Topology) -> Iterator[Members]:
         )
         yield Members("cache", name, cache.voters, majority(cache.voters))
         # A node must leave the cache before it is deleted, because it could still become the primary.
-        yield Members("cache", name, cache.members, needed=0, leaves_first=True)
+        yield Members("cache", name, cache.members, needed=0, leaves_first=True, leave_in_turn=("caches", name))
 
 
 def holds_data(name: str, document: Document, node: str) -> bool:

@@ -200,3 +200,21 @@ def test_the_node_with_the_only_tested_backups_cannot_be_removed(
     assert steps == []
     runs["web2"]["proof"] = made
     assert node(tmp_path, "remove", "web3", "-y").exit_code == 0
+
+
+def test_nodes_leave_a_cache_one_at_a_time(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    """The service `locks` cannot have four nodes, so they leave it together."""
+    applied = []
+
+    def apply(*_: object, only: tuple[str, ...] = (), **__: object) -> Outcome:
+        topology = parse((tmp_path / "topology.yml").read_text())
+        if not only:
+            applied.append((len(topology.caches["sessions"].nodes), len(topology.coordination["locks"].nodes)))
+        return Outcome()
+
+    Steps(monkeypatch)
+    monkeypatch.setattr(node_removal, "apply_topology", apply)
+    text = CACHE.replace("[1:4]", "[1:5]") + 'coordination: {locks: {nodes: ["c[1:5]"]}}\n'
+    done = node(tmp_path, "remove", "c4", "c5", "-y", text=text)
+    assert done.exit_code == 0, (done.output, done.exception)
+    assert applied == [(4, 5), (3, 3), (3, 3)]
