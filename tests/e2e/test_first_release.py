@@ -1,0 +1,113 @@
+"""A cluster that the first release created keeps its data, secrets, certificates, backups and history.
+
+The first release is installed from this repository's history, with its own locked packages.
+"""
+
+import subprocess
+from collections.abc import Iterator
+from pathlib import Path
+
+import pytest
+
+from .conftest import Stack, make_room, remove
+from .support.client import Load
+from .support.command import CHECKOUT, CLUSTER, Done, cluster
+from .support.data_tier import only_in_drills
+
+pytestmark = only_in_drills
+
+RELEASE = "a5a6f42"
+ADDRESS = "10.89.213.100"
+TOPOLOGY = """\
+name: e2e-first
+provider: podman
+network: {subnet: 10.89.213.0/24}
+nodes: {lb1: {}, lb2: {}, db1: {}, db2: {}, db3: {}, ops1: {}}
+time: {servers: [lb1, lb2]}
+load_balancers:
+  edge:
+    nodes: [lb1, lb2]
+    virtual_ips: [{address: 10.89.213.100, prefer: lb1}]
+    frontends: {shop: {bind: 80, backend: shop}}
+    backends: {shop: {nodes: [lb1, lb2], port: 8080}}
+web:
+  shop: {nodes: [lb1, lb2], port: 8080}
+databases:
+  main:
+    mode: MODE
+    nodes: [db1, db2, db3]
+    through: edge
+    schemas: [shop]
+    accounts: {shop: {schemas: [shop], rights: owner}}
+    settings: {innodb_buffer_pool_size: 128M}
+backup: {nodes: [ops1], files: {notes: {nodes: [lb1], paths: [/etc/passwd]}}}
+monitoring: {nodes: [ops1]}
+logs: {nodes: [ops1]}
+"""
+FILL = "CREATE TABLE shop.orders (id INT PRIMARY KEY); INSERT INTO shop.orders SELECT seq FROM shop.seq_1_to_1000"
+CLIENT = "mariadb --no-defaults --skip-ssl -BN"
+MARK = "written-by-the-first-release"
+
+
+@pytest.fixture(scope="module")
+def first_release(tmp_path_factory: pytest.TempPathFactory) -> Path:
+    """Return the command `cluster` of the first release."""
+    folder = tmp_path_factory.mktemp("first-release")
+    files = subprocess.run(["git", "-C", CHECKOUT, "archive", RELEASE], capture_output=True, check=False)
+    if files.returncode:
+        pytest.skip(f"this checkout lacks the commit {RELEASE}")
+    subprocess.run(["tar", "-x", "-C", folder], input=files.stdout, check=True)
+    subprocess.run([folder / "scripts/setup"], check=True)
+    return folder / ".venv/bin/cluster"
+
+
+@pytest.fixture(params=["galera", "replication"])
+def old(request: pytest.FixtureRequest, first_release: Path, tmp_path: Path) -> Iterator[Stack]:
+    """Return a lab of the first release, with rows, a log record and backups."""
+    make_room()
+    (tmp_path / "topology.yml").write_text(TOPOLOGY.replace("MODE", request.param))
+    try:
+        stack = Stack(tmp_path, run(tmp_path, "up --no-verify", first_release))
+        stack.on("db1", f"{CLIENT} -e '{FILL}'; logger -t shop {MARK}")
+        run(tmp_path, "backup run", first_release)
+        yield stack
+    finally:
+        remove(tmp_path)
+
+
+def run(folder: Path, command: str, program: Path = CLUSTER) -> Done:
+    """Run a command that must succeed."""
+    done = cluster(*command.split(), "-C", folder, program=program, timeout=1500)
+    assert done.code == 0, done
+    return done
+
+
+def total(stack: Stack, node: str, options: str = "") -> int:
+    """Return the sum of all rows on a node."""
+    return int(stack.on(node, f"{CLIENT} {options} -e 'SELECT SUM(id) FROM shop.orders'"))
+
+
+def test_everything_that_was_stored_still_opens(old: Stack, first_release: Path, tmp_path: Path) -> None:
+    folder, stored = old.folder, ("secrets show database_main.shop", "certs authority")
+    before = [run(folder, command, first_release).out for command in stored]
+    machines = {node: old.on(node, "cat /etc/machine-id") for node in old.workspace.topology.nodes}
+    for command in ("validate", "history --verify --nodes", "report", "backups", "plan"):
+        run(folder, command)
+    with Load(ADDRESS, pause=0.2) as load:
+        upgraded = run(folder, "up")
+    print(f"up took {upgraded.seconds:.0f} s: {sum(load.good.values())} pages, {len(load.bad)} failed")
+    assert {node: old.on(node, "cat /etc/machine-id") for node in machines} == machines
+    assert [run(folder, command).out for command in stored] == before
+    assert [total(old, node) for node in ("db1", "db2", "db3")] == [500500] * 3
+    assert run(folder, "up -o json").json["changed"] == 0
+    assert MARK in run(folder, f"logs --since -1h").out
+    restored = run(folder, "restore main --to scratch -o json").json["result"]
+    assert total(old, "ops1", f"--socket={restored['socket']}") == 500500
+    run(folder, "restore main --discard")
+    run(folder, f"restore notes --into {tmp_path / 'notes'}")
+    assert list((tmp_path / "notes").rglob("passwd"))
+    run(folder, f"restore cluster --into {tmp_path / 'own'}")
+    assert (tmp_path / "own/topology.yml").read_text() == (folder / "topology.yml").read_text()
+    for command in ("backup run", "backup verify main", "switchover main", "history --verify --nodes"):
+        run(folder, command)
+    old.settle()
