@@ -1,0 +1,67 @@
+"""Nodes of a primary with replicas and of a MySQL group come and go while clients read and write.
+
+The database nodes also run Memcached. Galera is tested in test_release_upgrade.py.
+"""
+
+from collections.abc import Iterator
+from dataclasses import replace
+
+import pytest
+
+from .conftest import running
+from .support.data_tier import GROUP_REPLICATION, REPLICATION, Database, only_in_drills
+from .support.observed import assert_converged, clients_of, with_current_nodes
+from .support.removed import leaving_no_trace
+
+pytestmark = only_in_drills
+
+ADDRESS = "10.89.214.100"
+TOPOLOGY = """\
+name: e2e-members
+provider: podman
+lab: {{release: trixie}}
+network: {{subnet: 10.89.214.0/24}}
+nodes:
+  lb1: {{}}
+  lb2: {{}}
+  db[1:3]: {{release: {release}}}
+time: {{servers: [lb1, lb2]}}
+load_balancers:
+  edge:
+    nodes: [lb1, lb2]
+    virtual_ips: [{{address: 10.89.214.100}}]
+    frontends: {{shop: {{bind: 80, backend: shop}}}}
+    backends: {{shop: {{nodes: [lb1, lb2], port: 8080}}}}
+web:
+  shop: {{nodes: [lb1, lb2], port: 8080}}
+caches:
+  pages: {{engine: memcached, nodes: [db2, db3]}}
+databases:
+  main:
+    engine: {engine}
+    mode: {mode}
+    nodes: [db1, db2, db3]
+    through: edge
+    schemas: [shop]
+    accounts: {{shop: {{schemas: [shop], rights: owner}}}}
+    settings: {{innodb_buffer_pool_size: 128M}}
+"""
+ENGINES = {REPLICATION: ("mariadb", "trixie"), GROUP_REPLICATION: ("mysql", "sid")}
+
+
+@pytest.fixture(params=ENGINES, ids=lambda mode: mode.name)
+def database(request: pytest.FixtureRequest, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Database]:
+    """Return the database of a new lab."""
+    engine, release = ENGINES[request.param]
+    text = TOPOLOGY.format(engine=engine, release=release, mode=request.param.name)
+    mode = replace(request.param, database="main", nodes=("db1", "db2", "db3"), port=3306)
+    with running(tmp_path_factory.mktemp("members"), text, "--no-verify") as stack:
+        yield Database(stack, ADDRESS, tmp_path_factory.mktemp("records"), mode)
+
+
+def test_nodes_are_added_drained_replaced_and_removed(database: Database) -> None:
+    with leaving_no_trace(database.stack), clients_of(database) as clients:
+        for change in ("add db4 db5 --like db3", "drain db5", "undrain db5", f"replace {database.writer()}"):
+            assert clients.run("node", *change.split()) == 0
+        assert clients.run("node", "remove", *database.others(database.writer())[:2]) == 0
+    assert_converged(with_current_nodes(database))
