@@ -223,7 +223,9 @@ def install(item, certificate, key, group):
 
 
 def install_authority(text):
-    """Install the certificate of the authority."""
+    """Install the certificate of the authority. An equal file is kept, because writing it would restart etcd."""
+    if read(AUTHORITY) == text:
+        return
     folders.create(FOLDER)
     draft = write(AUTHORITY, text, 0o644, 0)
     ledger.record_file(AUTHORITY)
