@@ -24,6 +24,7 @@ from glob import glob
 from typing import Any
 
 UNIT = "cluster-upgrade.service"
+RUNNING = f"/run/systemd/transient/{UNIT}"  # exists while the unit runs; systemctl can fail during an upgrade
 LOG = "/var/log/cluster-upgrade.log"
 # needrestart is suspended, as it would restart unrelated services mid-upgrade. Packages restart their own.
 ENVIRONMENT = ("DEBIAN_FRONTEND=noninteractive", "NEEDRESTART_MODE=l", "NEEDRESTART_SUSPEND=1", "LC_ALL=C.UTF-8")
@@ -219,7 +220,7 @@ def in_unit(command: list[str]) -> None:
 
 def wait_for_interrupted() -> None:
     """Wait for an installation whose caller was interrupted."""
-    while subprocess.run(["systemctl", "--quiet", "is-active", UNIT], check=False).returncode == 0:
+    while os.path.exists(RUNNING):
         time.sleep(1)
 
 

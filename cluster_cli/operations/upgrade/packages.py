@@ -12,6 +12,7 @@ from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.base.node_programs import text_of
 from cluster_cli.contract.host import Host
 from cluster_cli.nodes import ssh
+from cluster_node.upgrade.packages import RUNNING
 
 LIST_SECONDS = 180
 INSTALL_SECONDS = 3600
@@ -65,7 +66,7 @@ def available(hosts: Sequence[Host]) -> dict[str, System]:
 def wait_for_installation(host: Host) -> None:
     """Wait until an installation on a node has ended. That can take longer than the timeout of `available`."""
     with suppress(ClusterError):  # the next request reports the error
-        request(host, {"step": "wait"}, INSTALL_SECONDS)
+        persistent_request(host, {"step": "wait"})
 
 
 def selected(updates: Sequence[Update], names: Sequence[str], *, everything: bool) -> list[Update]:
@@ -118,7 +119,8 @@ def persistent_request(host: Host, step: Mapping[str, Any]) -> Mapping[str, Any]
 
 def request(host: Host, step: Mapping[str, Any], seconds: float) -> Mapping[str, Any]:
     """Send a request to the program on a node, and return its answer. Raises ClusterError if it fails."""
-    command = f"python3 -IB - {ssh.quoted(json.dumps(step))}"
+    # The shell waits for a running installation, because Python may not start while its packages are replaced.
+    command = f"while [ -e {RUNNING} ]; do sleep 1; done; python3 -IB - {ssh.quoted(json.dumps(step))}"
     answer = ssh.run(host, command, stdin=text_of("upgrade.packages"), timeout=seconds)
     if answer.rc == 0:
         found: Mapping[str, Any] = json.loads(answer.out)
