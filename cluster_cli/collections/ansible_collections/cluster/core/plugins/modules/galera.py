@@ -99,7 +99,22 @@ class Node:
         rc, out, err = self.module.run_command(["python3", "-I", STATE_PROGRAM])
         if rc != 0:
             self.module.fail_json(msg=f"cannot read the state of this node: {err.strip()}")
-        return json.loads(out)
+        state = json.loads(out)
+        if state["status"] == "Primary" and self.is_last_of_another_group():
+            state |= {"status": "", "alone": True}  # it must be restarted with the configuration of this group
+        return state
+
+    def is_last_of_another_group(self):
+        """Return whether the server runs in a group with another name. Fail if that group has more members."""
+        rc, out, _ = self.module.run_command([*CLIENT, "-BNe", "SELECT @@wsrep_cluster_name"])
+        if rc != 0 or out.strip() == self.module.params["name"]:
+            return False
+        if (size := self.status().get("wsrep_cluster_size")) != "1":
+            self.module.fail_json(
+                msg=f"the server is one of {size} members of the Galera group {out.strip()}, and was not "
+                "restarted. Stop the other members, then run `cluster up` again"
+            )
+        return True
 
     def start(self, begin):
         """Start the server. Return whether it has all data in time.

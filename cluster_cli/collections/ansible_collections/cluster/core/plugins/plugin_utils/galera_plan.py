@@ -22,7 +22,7 @@ class NodeState:
         status: The value of wsrep_cluster_status; empty if the server does not answer.
         group: The UUID of the group that its data belongs to; NO_GROUP if it was never in a group.
         seqno: The position of its data in that group; -1 if it was never in a group.
-        alone: Whether its server runs without Galera.
+        alone: Whether its server runs without Galera, or as the only member of a group with another name.
         data: A description of its data, if the node is outside the group; empty if it has none.
         joined: Whether that data belongs to a database that `cluster` created.
     """
