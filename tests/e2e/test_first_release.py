@@ -100,7 +100,7 @@ def test_everything_that_was_stored_still_opens(old: Stack, first_release: Path,
     assert [run(folder, command).out for command in stored] == before
     assert [total(old, node) for node in ("db1", "db2", "db3")] == [500500] * 3
     assert run(folder, "up -o json").json["changed"] == 0
-    assert MARK in run(folder, f"logs --since -1h").out
+    assert MARK in run(folder, "logs --since -1h").out
     restored = run(folder, "restore main --to scratch -o json").json["result"]
     assert total(old, "ops1", f"--socket={restored['socket']}") == 500500
     run(folder, "restore main --discard")

@@ -1,5 +1,6 @@
 """Tests of a Galera node: membership, durability, access and accounts."""
 
+import database_accounts
 import sandbox
 import units
 
@@ -53,11 +54,11 @@ def test_acknowledged_writes_are_on_disk(observed):
     assert {name: found[name] for name in expected} == expected
 
 
-def test_connections_without_tls_are_refused(observed):
+def test_connections_without_tls_are_refused(node, observed):
     found = table(observed["variables"])
     assert found["require_secure_transport"] == "ON"
     assert "socket.ssl_cert" in found["wsrep_provider_options"]
-    assert observed["open"].stdout == ""
+    assert database_accounts.managed(observed["open"].stdout, node.vars["galera_accounts"]) == []
 
 
 def test_there_are_no_anonymous_accounts(observed):

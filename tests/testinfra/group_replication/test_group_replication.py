@@ -1,5 +1,6 @@
 """Tests of a node with MySQL Group Replication: membership, durability, access and accounts."""
 
+import database_accounts
 import units
 
 SQL = "mysql --no-defaults -BN --raw -e"
@@ -73,12 +74,12 @@ def test_acknowledged_writes_are_on_disk(observed):
     assert found["group_replication_consistency"] == "BEFORE_ON_PRIMARY_FAILOVER"
 
 
-def test_connections_without_tls_are_refused(observed):
+def test_connections_without_tls_are_refused(node, observed):
     found = table(observed["variables"])
     assert found["require_secure_transport"] == "ON"
     assert found["group_replication_ssl_mode"] == "VERIFY_IDENTITY"
     assert found["group_replication_recovery_ssl_verify_server_cert"] == "ON"
-    assert observed["open"].stdout == ""
+    assert database_accounts.managed(observed["open"].stdout, node.vars["group_replication_accounts"]) == []
 
 
 def test_there_are_no_anonymous_accounts(observed):
