@@ -56,7 +56,8 @@ def store(folder: Path, digest: str, sealed: str) -> None:
     if not sealed.startswith(ENCRYPTED):
         raise SystemExit("error: the cluster's own files are not encrypted, so they are not stored")
     folder.mkdir(mode=0o700, parents=True, exist_ok=True)
-    name = f"cluster-{time.strftime('%Y%m%dT%H%M%S', time.gmtime())}-{time.time_ns() % 10**9:09}"
+    seconds, nanoseconds = divmod(time.time_ns(), 10**9)
+    name = f"cluster-{time.strftime('%Y%m%dT%H%M%S', time.gmtime(seconds))}-{nanoseconds:09}"
     draft = folder / "draft"
     draft.touch(mode=0o600)
     with draft.open("w", encoding="utf-8") as file:
