@@ -54,7 +54,10 @@ class Stack:
 
     def settle(self, seconds: float = 60) -> None:
         """Wait until `cluster status` reports no problem."""
-        wait_for("a healthy status", lambda: self.status()["healthy"], seconds, every=1)
+        try:
+            wait_for("a healthy status", lambda: self.status()["healthy"], seconds, every=1)
+        except AssertionError as error:
+            raise AssertionError(f"{error}: {self.status()['problems']}") from None
 
     def on(self, node: str, command: str, seconds: float = 60) -> str:
         """Run a command as root on a node, without SSH."""
