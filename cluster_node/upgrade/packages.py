@@ -36,6 +36,8 @@ APT = (
 # [amd64])
 UPDATE = re.compile(r"^Inst (\S+) \[([^\]]+)\] \((\S+) (.*) \[\S+\]\)", re.MULTILINE)
 REMOVAL = re.compile(r"^Remv (\S+)", re.MULTILINE)
+# The old systemd-logind refuses the new PAM module, so user@.service would fail at each login. Sessions continue.
+RESTART_LOGINS = "systemctl try-restart systemd-logind.service; systemctl reset-failed 'user@*'"
 REBOOT = "/run/reboot-required"
 UNFINISHED = "/var/lib/cluster/release-upgrade"  # names the new release until all its packages are installed
 # This file saves the package sources of the old release as JSON. It is deleted just before the first new package
@@ -135,7 +137,7 @@ def upgrade_release(old: str, new: str) -> None:
     with suppress(FileNotFoundError):
         os.unlink(SOURCES_BEFORE)
     apt = " ".join(APT)
-    in_unit(["sh", "-ec", f"{apt} upgrade --without-new-pkgs; {apt} full-upgrade"])
+    in_unit(["sh", "-ec", f"{apt} upgrade --without-new-pkgs; {apt} full-upgrade; {RESTART_LOGINS}"])
     os.unlink(UNFINISHED)
 
 
