@@ -71,6 +71,20 @@ def site(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Site]:
         yield Site(found, folder)
 
 
+def test_a_node_moves_to_another_machine_and_back(site: Site) -> None:
+    """The machine `three` is unused before and afterwards."""
+    with Load(ADDRESS, pause=0.2) as load:
+        for new, old in (("three", "two"), ("two", "three")):
+            succeeds(
+                "node", "replace", "two", "--address", site.machines.addresses[new], "-C", site.folder, "--yes"
+            )
+            assert site.machines.run(new, "pgrep haproxy").stdout
+            assert not site.machines.run(old, "pgrep 'haproxy|keepalived|nginx'").stdout
+    print(f"replaced: {sum(load.good.values())} pages, {len(load.bad)} failed")
+    assert not load.bad
+    assert_converged(site.folder)
+
+
 def test_a_machine_of_a_terraform_state_is_added(site: Site, tmp_path: Path) -> None:
     instances = [
         {"attributes": {"name": name, "network_interface": [{"addresses": [address]}]}}
