@@ -36,7 +36,7 @@
 - name: Set up databases
   ansible.builtin.import_playbook: database.yml
 
-- name: Connect the sites of databases
+- name: Connect the sites of databases and shares
   ansible.builtin.import_playbook: sites.yml
 
 - name: Run caches

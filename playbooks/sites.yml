@@ -1,5 +1,5 @@
 ---
-- name: Connect the sites of databases
+- name: Connect the sites of databases and shares
   hosts: sites
   gather_facts: false
   become: true

@@ -5,12 +5,12 @@ import click
 from cluster_cli.commands import site_changes, site_link
 
 
-@click.group(name="site", short_help="Move databases between sites, or cut a lab's site off.")
+@click.group(name="site", short_help="Move the writes between sites, or cut a lab's site off.")
 def command() -> None:
     """Work with the sites of a cluster. A site consists of the nodes that have the same `site` in the topology.
 
     \b
-    cluster site switch west               move the writes of databases to west, without a loss
+    cluster site switch west               move all writes to west, without a loss
     cluster site promote west              let west take the writes after the other site was lost
     cluster site rejoin east               make east a replica again; save writes that only it has
     cluster site writes east               show the writes that rejoin saved

@@ -12,20 +12,21 @@ from cluster_cli.commands.database_options import operation_options
 from cluster_cli.commands.options import cluster_option, output_option
 
 if TYPE_CHECKING:
+    from cluster_cli.databases.live import LiveShare
     from cluster_cli.databases.mode import Operation
     from cluster_cli.operations.sites.caches import AtSite
 
 site_argument = click.argument("site", shell_complete=database_names)
 
 
-@click.command(short_help="Move the writes of a database to its other site, without a loss.")
+@click.command(short_help="Move the writes to another site, without a loss.")
 @site_argument
 @operation_options
 def switch(site: str, **rest: Any) -> None:
-    """Make SITE the active site of its database, without losing any data. Both sites must work.
+    """Make SITE the active site of its database or share, without losing any data. Both sites must work.
 
-    SITE is a name under `databases`. It can also be the `site` of nodes: then the command moves each
-    database and cache that has a site there.
+    SITE is a name under `databases` or `shares`. It can also be the `site` of nodes: then the command
+    moves each database, share and cache that has a site there.
 
     The other site stops its writes, SITE applies the last ones and takes over, and the other site
     follows it. Clients must connect again. If the command is interrupted, the nodes finish the move by
@@ -33,25 +34,25 @@ def switch(site: str, **rest: Any) -> None:
 
     \b
     cluster site switch main-west          move the writes of database main to its second site
-    cluster site switch east               move all databases back to the nodes with `site: east`
+    cluster site switch east               move everything back to the nodes with `site: east`
     """
     from cluster_cli.operations.sites import caches
     from cluster_cli.operations.sites import switch as operation
 
-    run_on_sites("site-switch", operation, caches.Switch(site), site, {}, **rest)
+    run_on_sites("site-switch", operation, operation, caches.Switch(site), site, {}, **rest)
 
 
 @click.command(short_help="Let a site take the writes after the other one was lost.")
 @site_argument
 @operation_options
 def promote(site: str, **rest: Any) -> None:
-    """Make SITE the active site of its database, although the other site cannot hand over.
+    """Make SITE the active site of its database or share, although the other site cannot hand over.
 
-    SITE is a name under `databases`, or the `site` of nodes. In the second case, the command also
-    promotes the caches there.
+    SITE is a name under `databases` or `shares`, or the `site` of nodes. In the last case, the command
+    also promotes the caches there.
 
     The command shows what SITE has received and how many seconds of writes are probably
-    missing. You must type the database's name to confirm. If the other site answers, it is made
+    missing. You must type the name to confirm. If the other site answers, it is made
     read-only. Otherwise, with a `witness`, the command waits until the other site has stopped by itself.
     If neither is possible, it warns you: switch the other site off before you confirm.
 
@@ -64,7 +65,7 @@ def promote(site: str, **rest: Any) -> None:
     from cluster_cli.operations.sites import caches
     from cluster_cli.operations.sites import promote as operation
 
-    run_on_sites("site-promote", operation, caches.Promotion(site), site, {}, **rest)
+    run_on_sites("site-promote", operation, operation, caches.Promotion(site), site, {}, **rest)
 
 
 @click.command(short_help="Let a site follow the active one again.")
@@ -76,12 +77,13 @@ def promote(site: str, **rest: Any) -> None:
 )
 @operation_options
 def rejoin(site: str, clone: bool, **rest: Any) -> None:
-    """Let SITE follow the active site of its database again, for example after a disaster.
+    """Let SITE follow the active site again, for example after a disaster.
 
-    SITE is a name under `databases`, or the `site` of nodes. Caches follow by themselves.
+    SITE is a name under `databases` or `shares`, or the `site` of nodes. Caches and shares follow by
+    themselves. For a share, the command waits until its copy is complete.
 
-    If SITE has writes that the active site lacks, the command saves them to a file, and lists the
-    tables that they change. It then moves the data of SITE aside, and copies all data from the
+    If a database has writes that the active site lacks, the command saves them to a file, and lists the
+    tables that they change. It then moves its data aside, and copies all data from the
     active site. If the command is interrupted, repeat it.
 
     \b
@@ -89,8 +91,9 @@ def rejoin(site: str, clone: bool, **rest: Any) -> None:
     cluster site rejoin east
     """
     from cluster_cli.operations.sites import rejoin as operation
+    from cluster_cli.operations.sites import shares
 
-    run_on_sites("site-rejoin", operation, None, site, {"clone": clone}, **rest)
+    run_on_sites("site-rejoin", operation, shares, None, site, {"clone": clone}, **rest)
 
 
 @click.command(short_help="Show the unreplicated writes that `rejoin` saved.")
@@ -104,12 +107,15 @@ def writes(site: str, sql: bool, cluster: Path, output: str) -> None:
     Read them before you apply them: an update overwrites newer values of its row, and an insert
     fails if its key is in use by now.
 
+    For a share, the command lists the files that were replaced or deleted when SITE began to follow.
+    They include old versions of files that only the active site has changed.
+
     \b
     cluster site writes main                                  the tables, and the number of rows
     cluster site writes main --sql | grep '^###'              every changed row
     cluster site writes main --sql | cluster db shell main-west    apply them to the active site
     """
-    from cluster_cli.databases.live import Live
+    from cluster_cli.databases.live import Live, LiveShare
     from cluster_cli.operations.sites.extra_writes import print_file, saved_writes, summary
     from cluster_cli.operations.sites.selection import named_sites
     from cluster_cli.render.workspace import Workspace
@@ -117,7 +123,12 @@ def writes(site: str, sql: bool, cluster: Path, output: str) -> None:
     workspace = Workspace.open(cluster)
     name, *others = named_sites(workspace.topology, site)
     if others:
-        raise click.UsageError(f"{site} has several databases; name one: {', '.join([name, *others])}")
+        raise click.UsageError(f"{site} has several databases or shares; name one: {', '.join([name, *others])}")
+    if name not in workspace.topology.databases:
+        if sql:
+            raise click.UsageError(f"{name} is a share, and --sql is only for databases")
+        show_saved_files(LiveShare(name, workspace.topology.shares[name], workspace), output)
+        return
     live = Live(name, workspace.topology.databases[name], workspace)
     saved = saved_writes(live)
     if sql:
@@ -130,9 +141,26 @@ def writes(site: str, sql: bool, cluster: Path, output: str) -> None:
         click.echo(f"next: cluster site writes {name} --sql | grep '^###'", err=True)
 
 
+def show_saved_files(live: "LiveShare", output: str) -> None:
+    """Print the files that a site of a share has saved. Raises ClusterError if there are none."""
+    from cluster_cli.base.errors import ClusterError
+    from cluster_cli.operations.sites.shares import saved_files, summary
+
+    if not (saved := saved_files(live)):
+        hint = f"a site saves files while it begins to follow; to wait for that: cluster site rejoin {live.name}"
+        raise ClusterError(f"no files of {live.name} have been saved", hint=hint)
+    if output == "json":
+        rows = [{"folder": folder, "files": files} for folder, files in saved.items()]
+        click.echo(json.dumps({"schema_version": 1, "share": live.name, "saved": rows}, indent=1))
+    else:
+        click.echo("\n".join(summary(live, saved)))
+        click.echo("next: copy the files that you want to a mount of the active site", err=True)
+
+
 def run_on_sites(
     verb: str,
-    for_databases: "Operation",
+    for_databases: object,
+    for_shares: object,
     for_caches: "AtSite | None",
     site: str,
     options: Mapping[str, Any],
@@ -141,16 +169,17 @@ def run_on_sites(
     output: str,
     **rest: bool,
 ) -> None:
-    """Run a command on each database and cache that `site` names. With JSON output, print a document for each."""
+    """Run a command on each database, share and cache that `site` names. JSON output has a document for each."""
     from cluster_cli.databases.operation import Request, operate
     from cluster_cli.operations.sites.selection import caches_at, named_sites
     from cluster_cli.render.workspace import Workspace
 
     topology = Workspace.open(cluster).topology
-    operations = dict.fromkeys(named_sites(topology, site, or_caches=bool(for_caches)), for_databases)
+    names = named_sites(topology, site, or_caches=bool(for_caches))
+    operations = {name: for_databases if name in topology.databases else for_shares for name in names}
     if for_caches:
-        operations |= dict.fromkeys(caches_at(topology, site), cast("Operation", for_caches))
+        operations |= dict.fromkeys(caches_at(topology, site), for_caches)
     for name, operation in operations.items():
-        result = operate(cluster, Request(verb, name, options, **rest), operation)
+        result = operate(cluster, Request(verb, name, options, **rest), cast("Operation", operation))
         if output == "json":
             click.echo(result.as_json(verb))

@@ -1,4 +1,4 @@
-"""The reports that cluster-sites.service (cluster_node/sites) writes on the nodes of a database with two sites."""
+"""The reports that cluster-sites.service (cluster_node/sites) writes on the nodes of a pair of sites."""
 
 import json
 from collections.abc import Iterable, Mapping
@@ -18,7 +18,8 @@ RECENT_SECONDS = 15  # an older report is ignored, because the service that wrot
 def question(pair: Pair) -> str:
     """Return the shell command that prints the report of a node, and its note about an unfinished copy."""
     report = f"find {REPORTS}/{pair.first}.json -newermt '-{RECENT_SECONDS} seconds' -exec cat {{}} +"
-    return f"{report} 2>/dev/null; echo; cat {COPY_NOTE} 2>/dev/null; true"
+    note = "" if pair.is_share else f"cat {COPY_NOTE} 2>/dev/null; "
+    return f"{report} 2>/dev/null; echo; {note}true"
 
 
 @dataclass(frozen=True)
@@ -95,6 +96,23 @@ class Reports:
         """Return how many of the other site's transactions `site` is known to lack."""
         return min((state.backlog for state in self.at(site) if state.backlog is not None), default=None)
 
+    def has_data(self, site: str) -> bool:
+        """Return whether a site has ever taken writes, or has had a complete copy of the other one."""
+        return any(state.history or state.mark for state in self.at(site))
+
+    def copy_seconds(self, site: str) -> float:
+        """Return how long the last copy of a share's files to this site took; 0 if that is unknown."""
+        return max((state.copy_seconds or 0.0 for state in self.at(site)), default=0.0)
+
+    def saved(self, site: str) -> list[str]:
+        """Return the directories in which a site of a share has saved files."""
+        return sorted({name for state in self.at(site) for name in state.saved})
+
+    @property
+    def outage(self) -> str:
+        """Return the words for a site whose nodes answer, but do not work."""
+        return "most of its copies are down" if self.pair.is_share else "its group is down"
+
     def needs_copy(self, site: str) -> bool:
         """Return whether a site can follow only with a new copy of the data."""
         return any(state.needs_copy and (state.member or state.node in self.copies) for state in self.at(site))
@@ -107,4 +125,4 @@ class Reports:
             (state for state in self.at(site) if state.member),
             key=lambda state: (not state.needs_copy, not state.may_write),
         )
-        return next((state.problem for state in members if state.problem), "") if members else "its group is down"
+        return next((state.problem for state in members if state.problem), "") if members else self.outage

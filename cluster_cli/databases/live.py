@@ -1,4 +1,4 @@
-"""Access to the nodes of a running database: commands over SSH, and SQL over the servers' local sockets."""
+"""Access to the nodes of a running database or share: commands over SSH, and SQL over local sockets."""
 
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
@@ -12,6 +12,7 @@ from cluster_cli.nodes import ssh
 from cluster_cli.render.workspace import Workspace
 from cluster_cli.services.database.sql import CLIENT_COMMANDS
 from cluster_cli.topology.databases import Database
+from cluster_cli.topology.shares import Share
 from cluster_cli.topology.site_pairs import balancers_of
 
 CLIENTS = {engine: f"{program} -BN --raw" for engine, program in CLIENT_COMMANDS.items()}
@@ -32,8 +33,44 @@ def refuse_to_apply(_nodes: Sequence[str], _variables: Mapping[str, Any]) -> Non
     raise AssertionError("this command only reads, and cannot apply roles")
 
 
+class NodeAccess:
+    """Runs commands on the nodes of a workspace."""
+
+    workspace: Workspace
+
+    def host(self, node: str) -> Host:
+        """Return the Ansible host of a node."""
+        return self.workspace.inventory.host(node)
+
+    def run(self, node: str, command: str, stdin: str = "", seconds: float = SECONDS) -> ssh.Answer:
+        """Run a shell command as root. Secrets must go over stdin."""
+        return ssh.run(self.host(node), command, stdin=stdin, timeout=seconds, options=("ConnectTimeout=3",))
+
+    def on_all(self, nodes: Sequence[str], work: Callable[[str], T]) -> dict[str, T]:
+        """Return the results of `work` for these nodes, in parallel. Raises the first error when all are done."""
+        with ThreadPoolExecutor(max(1, len(nodes))) as pool:
+            futures = {node: pool.submit(partial(work, node)) for node in nodes}
+        return {node: future.result() for node, future in futures.items()}
+
+
 @dataclass(frozen=True)
-class Live:
+class LiveShare(NodeAccess):
+    """One site of a share with two sites. The attributes are like those of `Live`."""
+
+    name: str
+    share: Share
+    workspace: Workspace
+    tell: Tell = ignore_progress
+    apply: Apply = refuse_to_apply
+
+    @property
+    def nodes(self) -> tuple[str, ...]:
+        """Return the nodes with a copy, and the arbiter."""
+        return self.share.members
+
+
+@dataclass(frozen=True)
+class Live(NodeAccess):
     """One running database of a cluster, with access to its nodes.
 
     Attributes:
@@ -55,17 +92,9 @@ class Live:
         """Return the nodes that hold the database's data."""
         return self.database.nodes
 
-    def host(self, node: str) -> Host:
-        """Return the Ansible host of a node."""
-        return self.workspace.inventory.host(node)
-
     def address(self, node: str) -> str:
         """Return the address at which the other nodes reach this node. It is also in the server's certificate."""
         return str(self.host(node).vars["doorbell_address"])
-
-    def run(self, node: str, command: str, stdin: str = "", seconds: float = SECONDS) -> ssh.Answer:
-        """Run a shell command as root. Secrets must go over stdin."""
-        return ssh.run(self.host(node), command, stdin=stdin, timeout=seconds, options=("ConnectTimeout=3",))
 
     def ask(self, node: str, sql: str, seconds: float = SECONDS) -> Rows:
         """Execute SQL statements on a node's server. Return the rows of all of them as text, NULL as "NULL".
@@ -84,12 +113,6 @@ class Live:
         raise ClusterError(
             f"the statement failed on {node}", where=f"database {self.name}", why=message, code=code
         )
-
-    def on_all(self, nodes: Sequence[str], work: Callable[[str], T]) -> dict[str, T]:
-        """Return the results of `work` for these nodes, in parallel. Raises the first error when all are done."""
-        with ThreadPoolExecutor(max(1, len(nodes))) as pool:
-            futures = {node: pool.submit(partial(work, node)) for node in nodes}
-        return {node: future.result() for node, future in futures.items()}
 
     def balancers(self) -> tuple[Host, ...]:
         """Return the nodes of the load balancers of this database, at both of its sites."""

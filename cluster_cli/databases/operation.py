@@ -15,7 +15,7 @@ from cluster_cli.base.confirmation import confirm_name
 from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.base.events import Step
 from cluster_cli.databases import cache
-from cluster_cli.databases.live import Apply, Live, Tell
+from cluster_cli.databases.live import Apply, Live, LiveShare, Tell
 from cluster_cli.databases.mode import Operation
 from cluster_cli.databases.plan import Plan, refused
 from cluster_cli.render.stages import stages_for
@@ -24,6 +24,7 @@ from cluster_cli.runs.outcome import Outcome, errors
 from cluster_cli.runs.run import Run, recorded
 from cluster_cli.runs.runner import converge
 from cluster_cli.topology.problems import did_you_mean
+from cluster_cli.topology.site_pairs import share_pair_of
 
 
 @dataclass(frozen=True)
@@ -128,11 +129,13 @@ def refuse_other_stake(plan: Plan, current: Plan, *, yes: bool) -> None:
 
 
 def target(workspace: Workspace, request: Request, module: Operation | None = None) -> tuple[Any, Operation]:
-    """Return the database or cache that a command concerns, and the module of the command."""
+    """Return the database, cache or share that a command concerns, and the module of the command."""
     if request.verb == "switchover" and (
         found := cache.chosen(workspace, request.database, request.options["to"])
     ):
         return found, cast("Operation", cache)
+    if module and (name := request.database) and share_pair_of(workspace.topology, name):
+        return LiveShare(name, workspace.topology.shares[name], workspace), module
     if module and (name := request.database) and name not in workspace.topology.databases:
         return cache.LiveCache(name, workspace.topology.caches[name], workspace), module
     name = database_name(workspace, request)

@@ -16,6 +16,7 @@ from cluster_cli.operations.existing.inspection import inspect
 from cluster_cli.operations.existing.services import Replaced
 from cluster_cli.operations.removed_nodes import remove
 from cluster_cli.operations.sites.new_sites import fill_empty_sites, finish_copies
+from cluster_cli.operations.sites.shares import wait_for_shares
 from cluster_cli.render.stages import LAB, WITH_CERTIFICATES, Stage, stages_for
 from cluster_cli.runs.in_order import converge_in_order
 from cluster_cli.runs.node_state.work import Work, forget, record, skip, work_of
@@ -120,6 +121,8 @@ def up(
             return outcome
     if with_sites and not outcome.converged.failed and reached is None:  # a rebuild restores the data first
         fill_empty_sites(run, reachable)
+    if "shares" in {stage.name for stage in stages} and not outcome.converged.failed:
+        wait_for_shares(workspace, reachable)
     if "ssh_trust" in {stage.name for stage in stages}:
         contact.trust_authority(workspace, ssh_authority_of(workspace).publics("host"))
     if not only or "backup" in {stage.name for stage in stages}:

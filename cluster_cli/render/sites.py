@@ -1,14 +1,15 @@
 """Find the services that stop if all nodes of one site fail."""
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 from itertools import permutations
 
 from cluster_cli.base.counts import count
 from cluster_cli.render.cluster import cluster_of
 from cluster_cli.services.database.frontends import READ, WRITE
+from cluster_cli.services.shares.frontends import NAME as NFS
 from cluster_cli.topology.model import Topology
-from cluster_cli.topology.site_pairs import balancers_of, pairs
+from cluster_cli.topology.site_pairs import all_pairs, balancers_of, pairs, share_pair_of
 
 
 @dataclass(frozen=True)
@@ -59,12 +60,21 @@ def risks_of(topology: Topology, site: str) -> Iterator[SiteRisk]:
 def counterparts(topology: Topology) -> Iterator[tuple[str, str]]:
     """Yield each service that has a counterpart at another site, with that counterpart.
 
-    The two sites of a database are counterparts. So are the load balancers of these sites, if they serve only
-    databases with two sites.
+    The two sites of a database or a share are counterparts. So are the load balancers of these sites, if they
+    serve only databases and shares with two sites.
     """
     paired = {f"{name}-{kind}" for name in pairs(topology) for kind in (WRITE, READ)}
-    for pair in pairs(topology).values():
-        yield from permutations((f"database {site}" for site in pair.sites), 2)
-        for own, other in permutations(balancers_of(topology, pair.first), 2):
-            if set(topology.load_balancers[own].frontends) <= paired:
+    for pair in all_pairs(topology):
+        yield from permutations((f"{pair.kind} {site}" for site in pair.sites), 2)
+        balancers = nfs_balancers(topology, pair.sites) if pair.is_share else balancers_of(topology, pair.first)
+        for own, other in permutations(balancers, 2):
+            single = [name for name in topology.shares if not share_pair_of(topology, name)]
+            serves = set(topology.load_balancers[own].frontends) - {NFS}
+            if serves <= paired and own not in nfs_balancers(topology, single):
                 yield f"load balancer {own}", f"load balancer {other}"
+
+
+def nfs_balancers(topology: Topology, shares: Iterable[str]) -> tuple[str, ...]:
+    """Return the load balancers through which clients mount these shares."""
+    found = (topology.shares[name].nfs for name in shares)
+    return tuple(dict.fromkeys(nfs.through for nfs in found if nfs))

@@ -5,6 +5,7 @@ from pathlib import Path
 
 from cluster_cli.topology.model import Ssh, Topology
 from cluster_cli.topology.problems import FieldPath, Problem
+from cluster_cli.topology.site_pairs import all_pairs
 from cluster_cli.topology.walks import backends, endpoints, server_certificates, stores
 
 CERTIFICATE = b"-----BEGIN CERTIFICATE-----"  # RFC 7468 section 5.1
@@ -41,11 +42,9 @@ def missing_files(topology: Topology, path: Path) -> Iterator[Problem]:
 
 def site_hooks(topology: Topology, path: Path) -> Iterator[Problem]:
     """Report hooks of second sites that cannot be run."""
-    for name, database in topology.databases.items():
-        if database.second_site and (hook := database.second_site.hook):
-            at, program = ("databases", name, "second_site", "hook"), resolve_path(path, hook)
-            if not exists(program, folder=False):
-                yield Problem(at, f"there is no file {hook}", "name an existing program")
+    for pair in all_pairs(topology):
+        if (hook := pair.settings.hook) and not exists(resolve_path(path, hook), folder=False):
+            yield Problem((*pair.path, "hook"), f"there is no file {hook}", "name an existing program")
 
 
 def repository_keys(topology: Topology, path: Path) -> Iterator[Problem]:

@@ -2,10 +2,11 @@
 
 from typing import Annotated
 
-from pydantic import Field
+from pydantic import Field, PlainSerializer
 
 from cluster_cli.topology.base import Model, NodeList
-from cluster_cli.topology.fields import AnySubnet, Name, NodeName, TextFormat
+from cluster_cli.topology.databases import SecondSite
+from cluster_cli.topology.fields import SECOND, AnySubnet, Name, NodeName, Span, TextFormat, duration_text
 
 FOLDER = "/var/lib/cluster-shares"  # directory in which a node keeps its copies (GlusterFS bricks) of shares
 MANAGEMENT_PORT, NFS_PORT = 24007, 2049  # registered for GlusterFS and NFS
@@ -21,6 +22,7 @@ MountPath = Annotated[
     ),
     Field(json_schema_extra={"examples": ["/srv/uploads"]}),
 ]
+Pause = Annotated[int, Span("1s", "1d"), PlainSerializer(duration_text)]
 
 
 class Mount(Model):
@@ -43,6 +45,19 @@ class Nfs(Model):
     )
 
 
+class ShareSite(SecondSite):
+    """Makes a share the second site of another one. One site takes the writes, and the other copies its files."""
+
+    of: Name = Field(description="Name of the first share.")
+    interval: Pause = Field(
+        default=10 * SECOND,
+        description="Pause between two copies. Each copy reads the attributes of all files at both sites.",
+    )
+    max_lag: Pause = Field(
+        default=300 * SECOND, description="Age of the last complete copy at which status and alerts report it."
+    )
+
+
 class Share(Model):
     """Files that several nodes read and write, kept by GlusterFS."""
 
@@ -54,6 +69,9 @@ class Share(Model):
     )
     mount: Mount | None = Field(default=None, description="Where nodes of the cluster mount the share.")
     nfs: Nfs | None = Field(default=None, description="Access for clients outside the cluster. Default: none.")
+    second_site: ShareSite | None = Field(
+        default=None, description="Makes this share a read-only copy of another one that can take over its writes."
+    )
 
     @property
     def members(self) -> tuple[str, ...]:

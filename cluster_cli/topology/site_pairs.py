@@ -1,4 +1,4 @@
-"""Databases that have two sites. Each site is an entry under `databases`."""
+"""Databases and shares that have two sites. Each site is an entry under `databases` or `shares`."""
 
 from collections.abc import Mapping
 from dataclasses import dataclass
@@ -7,6 +7,7 @@ from cluster_cli.topology.cache import cached_per_topology
 from cluster_cli.topology.databases import Database, SecondSite
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.problems import FieldPath
+from cluster_cli.topology.shares import ShareSite
 
 SITE_PORT = 9203  # port on which the nodes of both sites and the witness exchange their state (mutual TLS)
 SHARED_FIELDS = ("engine", "mode", "ports", "schemas", "accounts")  # these cannot differ between the sites
@@ -15,18 +16,30 @@ INHERITED_FIELDS = (*SHARED_FIELDS, "settings", "my_cnf", "max_lag", "memory_per
 
 @dataclass(frozen=True)
 class Pair:
-    """The two sites of a database.
+    """The two sites of a database or a share.
 
     Attributes:
         first: The name of the first site. The pair has this name too.
         second: The name of the second site.
         data_nodes: The nodes of both sites, those of the first site first.
+        kind: "database" or "share".
     """
 
     first: str
     second: str
     settings: SecondSite
     data_nodes: tuple[str, ...]
+    kind: str = "database"
+
+    @property
+    def is_share(self) -> bool:
+        """Return whether the sites are shares."""
+        return self.kind == "share"
+
+    @property
+    def path(self) -> FieldPath:
+        """Return the place of `settings` in the topology."""
+        return f"{self.kind}s", self.second, "second_site"
 
     @property
     def sites(self) -> tuple[str, str]:
@@ -45,13 +58,47 @@ class Pair:
 
 @cached_per_topology
 def pairs(topology: Topology) -> Mapping[str, Pair]:
-    """Return the pairs by name. Entries that cannot form a pair are left out; validation reports them."""
+    """Return the pairs of databases by name. Invalid entries are left out; validation reports them."""
     found: dict[str, Pair] = {}
     for name, second in topology.databases.items():
         settings = second.second_site
         if settings and (first := topology.databases.get(settings.of)) and not first.second_site:
             found.setdefault(settings.of, Pair(settings.of, name, settings, (*first.nodes, *second.nodes)))
     return found
+
+
+@cached_per_topology
+def share_pairs(topology: Topology) -> Mapping[str, Pair]:
+    """Return the pairs of shares by name. Entries that cannot form a pair are left out."""
+    found: dict[str, Pair] = {}
+    for name, second in topology.shares.items():
+        settings = second.second_site
+        if settings and (first := topology.shares.get(settings.of)) and not first.second_site:
+            members = (*first.members, *second.members)
+            found.setdefault(settings.of, Pair(settings.of, name, settings, members, "share"))
+    return found
+
+
+def all_pairs(topology: Topology) -> tuple[Pair, ...]:
+    """Return the pairs of databases, and then those of shares."""
+    return *pairs(topology).values(), *share_pairs(topology).values()
+
+
+def site_nodes(topology: Topology, pair: Pair, site: str) -> tuple[str, ...]:
+    """Return the data nodes of one site of a pair. Those of a share include its arbiter."""
+    return topology.shares[site].members if pair.is_share else topology.databases[site].nodes
+
+
+def share_site(topology: Topology, pair: Pair) -> ShareSite:
+    """Return the settings of a pair of shares."""
+    settings = topology.shares[pair.second].second_site
+    assert settings
+    return settings
+
+
+def share_pair_of(topology: Topology, share: str) -> Pair | None:
+    """Return the pair of which a share is a site; None if the share has only one site."""
+    return next((pair for pair in share_pairs(topology).values() if share in pair.sites), None)
 
 
 def pair_of(topology: Topology, database: str) -> Pair | None:
@@ -61,7 +108,7 @@ def pair_of(topology: Topology, database: str) -> Pair | None:
 
 def pairs_on(topology: Topology, node: str) -> tuple[Pair, ...]:
     """Return the pairs in which a node holds data or is the witness."""
-    return tuple(pair for pair in pairs(topology).values() if node in pair.nodes)
+    return tuple(pair for pair in all_pairs(topology) if node in pair.nodes)
 
 
 def first_site(topology: Topology, database: str) -> str:

@@ -2,14 +2,18 @@
 
 import glob
 import os
+from pathlib import Path
 from typing import Any
 
 from cluster_node.base.errors import RefusedError
+from cluster_node.base.site_permit import clock
 from cluster_node.glusterfs.command import query
 from cluster_node.glusterfs.settings import Settings, Share
 from cluster_node.glusterfs.volumes import volumes
 
 VOLUME_ID = "trusted.glusterfs.volume-id"  # an extended attribute that GlusterFS sets on each brick
+START_TIME_FIELD = 19  # in /proc/PID/stat, after the name of the program
+OPEN_SECONDS = 5.0  # with two sites, a brick starts read-only, and cluster-sites.service opens it within this time
 
 
 def state(settings: Settings) -> dict[str, dict[str, Any]]:
@@ -19,15 +23,29 @@ def state(settings: Settings) -> dict[str, dict[str, Any]]:
 
 def is_up(share: Share) -> bool:
     """Return whether the process of this node's copy runs."""
-    for path in glob.glob(f"/run/gluster/vols/{share.name}/*.pid"):
+    return process_of(share.name) is not None
+
+
+def process_of(share: str) -> int | None:
+    """Return the process ID of this node's copy; None if it does not run."""
+    for path in glob.glob(f"/run/gluster/vols/{share}/*.pid"):
         try:
             with open(path, encoding="utf-8") as file:
                 number = file.read().strip()
             with open(f"/proc/{number}/comm", encoding="utf-8") as file:
-                return file.read().startswith("glusterfsd")
+                return int(number) if file.read().startswith("glusterfsd") else None
         except OSError:
             continue
-    return False
+    return None
+
+
+def age(process: int) -> float:
+    """Return the seconds since a process started; 0 if it has ended."""
+    try:
+        fields = Path(f"/proc/{process}/stat").read_text(encoding="utf-8").rpartition(")")[2].split()
+    except OSError:
+        return 0.0
+    return clock() - int(fields[START_TIME_FIELD]) / os.sysconf("SC_CLK_TCK")
 
 
 def unhealed(share: Share) -> int:
@@ -75,8 +93,10 @@ def existing(settings: Settings) -> list[Share]:
 def check(settings: Settings) -> None:
     """Raise RefusedError if a copy on this node does not run, although its data exists."""
     for share in existing(settings):
-        if not is_up(share):
+        if (process := process_of(share.name)) is None:
             raise RefusedError(f"the copy of share {share.name} does not run")
+        if share.has_two_sites and age(process) < OPEN_SECONDS:
+            raise RefusedError(f"the copy of share {share.name} is still starting")
 
 
 def check_others(settings: Settings) -> None:

@@ -8,8 +8,10 @@ from cluster_node.base.commands import systemctl
 from cluster_node.base.data_unit import renamed
 from cluster_node.base.errors import RefusedError
 from cluster_node.base.waiting import wait_for
+from cluster_node.glusterfs import gate
 from cluster_node.glusterfs.command import gluster, query
 from cluster_node.glusterfs.copies import has_data, is_up
+from cluster_node.glusterfs.marks import forget_copy
 from cluster_node.glusterfs.pool import answers
 from cluster_node.glusterfs.settings import Settings, Share
 from cluster_node.glusterfs.volumes import volumes
@@ -34,6 +36,17 @@ def prepare(settings: Settings) -> None:
         os.makedirs(share.folder, mode=0o700, exist_ok=True)
         if has_data(share) and is_former(settings, share):
             renamed(Path(share.brick))
+        prepare_for_sites(share)
+
+
+def prepare_for_sites(share: Share) -> None:
+    """Prepare this node's brick for the number of sites that its share will have."""
+    if not share.has_two_sites:
+        forget_copy(share.name, share.brick)
+        return
+    gate.link_filter()
+    if is_up(share) and not gate.is_guarded(share.name):
+        gate.wait_until_decided(share.name)
 
 
 def is_former(settings: Settings, share: Share) -> bool:

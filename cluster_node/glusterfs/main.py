@@ -1,6 +1,8 @@
 """Manage GlusterFS on this node. Usage: glusterfs STEP
 
   rejoin         let a replaced machine rejoin the pool; run this before GlusterFS starts
+  close          make the bricks of shares with two sites read-only; run this before GlusterFS starts
+  filter         keep open bricks open after GlusterFS has rewritten their volume files
   prepare        create the directories of the bricks
   apply          create and change all shares of the pool
   list           print what `apply` would do
@@ -17,11 +19,13 @@ import sys
 from collections.abc import Callable, Mapping
 
 from cluster_node.base.errors import RefusedError
-from cluster_node.glusterfs import apply, copies, disks, pool
+from cluster_node.glusterfs import apply, copies, disks, gate, pool
 from cluster_node.glusterfs.settings import Settings, read_settings
 
 STEPS: Mapping[str, Callable[[Settings], object]] = {
     "rejoin": pool.rejoin,
+    "close": gate.close_all,
+    "filter": gate.apply_flags,
     "prepare": disks.prepare,
     "apply": apply.apply,
     "list": apply.list_changes,

@@ -6,6 +6,7 @@ from dataclasses import dataclass
 from cluster_node.base.files import read_json
 
 SETTINGS_FILE = "/etc/cluster/glusterfs.json"
+READ_ONLY = "features.read-only"  # an option of volumes
 
 
 @dataclass(frozen=True)
@@ -24,6 +25,11 @@ class Share:
     nodes: Sequence[str]
     arbiter: bool
     options: Mapping[str, str]
+
+    @property
+    def has_two_sites(self) -> bool:
+        """Return whether cluster-sites.service decides if this share takes writes."""
+        return self.options.get(READ_ONLY) == "on"
 
     @property
     def brick(self) -> str:

@@ -3,9 +3,12 @@
 Usage: mount_points PATHS. PATHS is a JSON object that maps each mount point to the name of its share.
 
 The result is a JSON object. `problems` has a sentence for each path that cannot be used, with the next step in
-parentheses. `leftovers` are the units of shares that the node no longer mounts.
+parentheses. `leftovers` are the units of shares that the node no longer mounts. `writers` names, for each
+share with a copy on this node, the site that wrote its files, if the share has had two sites.
 """
 
+import contextlib
+import glob
 import json
 import os
 import sys
@@ -21,7 +24,17 @@ def main() -> None:
     """Print the result."""
     wanted: Mapping[str, str] = json.loads(sys.argv[1])
     problems = [problem(path, share) for path, share in wanted.items()]
-    print(json.dumps({"problems": list(filter(None, problems)), "leftovers": leftovers(wanted)}))
+    found = {"problems": list(filter(None, problems)), "leftovers": leftovers(wanted), "writers": writers()}
+    print(json.dumps(found))
+
+
+def writers() -> dict[str, str]:
+    """Return the site in the mark of each brick (cluster_node/glusterfs/marks.py)."""
+    found = {}
+    for brick in glob.glob("/var/lib/cluster-shares/*/brick"):
+        with contextlib.suppress(OSError):
+            found[brick.split("/")[-2]] = json.loads(os.getxattr(brick, "trusted.cluster-site"))["site"]
+    return found
 
 
 def problem(path: str, share: str) -> str:

@@ -9,12 +9,13 @@ from cluster_node.base.errors import RefusedError
 from cluster_node.base.mysql import Server
 from cluster_node.base.site_permit import clock, write_permit
 from cluster_node.sites import decisions, store
+from cluster_node.sites.base_controller import BaseController
 from cluster_node.sites.decisions import States
 from cluster_node.sites.delay import Delay
 from cluster_node.sites.engines.choice import engine_of
 from cluster_node.sites.follower import Follower
-from cluster_node.sites.peers import FRESH_SECONDS, Peers
-from cluster_node.sites.record import Record, lease_terms
+from cluster_node.sites.peers import Peers
+from cluster_node.sites.record import Record
 from cluster_node.sites.settings import Pair
 from cluster_node.sites.state import NodeState, furthest, is_same_line
 
@@ -22,11 +23,14 @@ RESTORE_NOTE = "/var/lib/cluster/restore.json"  # written by `cluster restore`
 SQL_SECONDS = 10
 
 
-class Controller:
+class Controller(BaseController):
     """Checks the server of this node, and takes the next step. Every step can be repeated."""
 
+    pair: Pair
+
     def __init__(self, pair: Pair, peers: Peers) -> None:
-        self.pair, self.peers, self.engine = pair, peers, engine_of(pair)
+        super().__init__(pair, peers)
+        self.engine = engine_of(pair)
         self.follower, self.delay = Follower(pair, self.engine), Delay()
         self.server: Server | None = None
 
@@ -73,10 +77,7 @@ class Controller:
             self.engine.close(server)
             print(f"takes no writes: {refusal}", flush=True)
             own = self.engine.observe(server, record.term)
-        states = {
-            **{node: answer.state for node, answer in self.peers.fresh().items() if answer.state},
-            own.node: own,
-        }
+        states = self.states_with(own)
         if os.path.exists(store.COPY_NOTE):
             return replace(own, problem="a new copy of its data is unfinished", needs_copy=True)
         is_active = record.active == own.site
@@ -93,41 +94,13 @@ class Controller:
 
     def refusal(self, own: NodeState, record: Record) -> str:
         """Return why this node must not take writes; empty if writes are allowed."""
-        if record.moving:
-            return f"the writes are moving to {record.active}"
-        if record.active != own.site:
-            return f"{record.active} is the active site"
-        if os.path.exists(self.engine.fence):
+        if record.active == own.site and not record.moving and os.path.exists(self.engine.fence):
             return "the database is fenced"
-        if (end := self.end_of_lease(record)) is not None and clock() >= end:
-            return f"it reaches neither the witness nor {self.pair.other_site}"
-        return "" if own.member else "it is not in its group"
+        return self.refusal_by(record) or ("" if own.member else "it is not in its group")
 
-    def agreement(self, record: Record) -> float:
-        """Return when the witness or the other site last agreed with the record."""
-        others = self.pair.nodes_at(self.pair.other_site)
-        return decisions.last_agreement(self.peers.agreed(record.term), others, self.pair.nodes_at(""))
-
-    def end_of_lease(self, record: Record) -> float | None:
-        """Return until when the active site may take writes; None if there is no limit."""
-        return self.agreement(record) + self.pair.lease if self.pair.lease and not record.alone else None
-
-    def is_confirmed(self, record: Record) -> bool:
-        """Return whether this node knows that its site is the active one."""
-        return record.active == self.pair.site and store.is_confirmed(self.pair.name, record.term)
-
-    def confirm(self, own: NodeState, states: States, record: Record) -> None:
-        """Record this site as active if the witness or the other site agrees, or a member has confirmed it."""
-        if self.is_confirmed(record):
-            return
-        members = (
-            each for each in decisions.at_site(states, own.site) if each.member and each.term == record.term
-        )
-        is_agreed = clock() - self.agreement(record) < FRESH_SECONDS and not self.has_lost_data(
-            own, states, record
-        )
-        if is_agreed or any(each.confirmed or each.writable for each in members):
-            store.confirm(self.pair.name, record.term)
+    def is_leader(self, own: NodeState, states: States) -> bool:
+        """Return whether this node acts for its site."""
+        return decisions.is_leader(own, states)
 
     def has_lost_data(self, own: NodeState, states: States, record: Record) -> bool:
         """Return whether this site lacks data that it once had. Only an operator may then let it take writes."""
@@ -146,9 +119,7 @@ class Controller:
         if not self.is_confirmed(record):
             if self.has_lost_data(own, states, record):
                 return replace(own, problem="it has lost data", needs_copy=True)
-            return replace(
-                own, problem=f"it has restarted, and {self.pair.other_site} may have been promoted meanwhile"
-            )
+            return replace(own, problem=self.unconfirmed())
         if not own.may_write:
             return own
         members = [each for each in decisions.at_site(states, own.site) if each.node in own.members]
@@ -166,13 +137,6 @@ class Controller:
         elif silent := [node for node in own.members if node not in states]:
             return replace(own, problem=f"it waits for cluster-sites.service on {', '.join(silent)}")
         return own
-
-    def announce_lease(self, own: NodeState, states: States, record: Record) -> None:
-        """Once the other site follows, record that this site takes writes only with a lease."""
-        lease = lease_terms(next(iter(self.pair.nodes_at("")), None), self.pair.lease)
-        is_followed = any(each.follows for each in decisions.at_site(states, self.pair.other_site))
-        if is_followed and (record.alone or record.lease != lease) and decisions.is_leader(own, states):
-            store.keep_newer(self.pair.name, replace(record.next_step(alone=False), lease=lease))
 
     def measure(self, own: NodeState, record: Record) -> None:
         """Compare the position of this node with those that the other site has reported."""

@@ -1,10 +1,12 @@
-"""Manage this node's part in databases with two sites. Usage: sites STEP [ARGUMENT ...]
+"""Manage this node's part in databases and shares with two sites. Usage: sites STEP [ARGUMENT ...]
 
   run                      run the service
+  guard                    run the service that ends the writes of shares when their lease ends
   healthy                  fail if the service's status file is missing or out of date
   record PAIR < RECORD     store a record, unless a newer one is stored
   confirm PAIR TERM        let this site take writes without asking the other site
   wake                     make the service check the server now; fail if the server still refuses writes
+  hurry PAIR               copy the files of a share without the usual pause
   save PAIR FORK NAME      save the transactions after the position FORK to a file
   fetch PAIR NODE          receive a copy of the data from a node of the other site
   stop PAIR SEED TIME      stop the server, and prevent its start
@@ -32,19 +34,20 @@ from cluster_node.base.steps import execute
 from cluster_node.sites import copy, extra_writes, service, store
 from cluster_node.sites.peers import FRESH_SECONDS
 from cluster_node.sites.record import Record
-from cluster_node.sites.settings import read_pair, read_pairs
+from cluster_node.sites.settings import read_all_pairs, read_any_pair
+from cluster_node.sites.shares import lease_guard
 
 
 def check_health() -> None:
     """Raise RefusedError if the report of a pair is missing or old."""
-    for path in map(store.report_file, read_pairs()):
+    for path in map(store.report_file, read_all_pairs()):
         if not os.path.exists(path) or time.time() - os.stat(path).st_mtime > FRESH_SECONDS:
             raise RefusedError(f"the service does not write {path}")
 
 
 def record(name: str) -> dict[str, Any]:
     """Read a record from standard input, and store it unless the stored one is newer. Return the newer one."""
-    return asdict(store.keep_newer(read_pair(name).name, Record(**json.load(sys.stdin))))
+    return asdict(store.keep_newer(read_any_pair(name).name, Record(**json.load(sys.stdin))))
 
 
 def wake() -> None:
@@ -55,10 +58,12 @@ def wake() -> None:
 
 STEPS: Mapping[str, Callable[..., Any]] = {
     "run": service.run,
+    "guard": lease_guard.run,
     "healthy": check_health,
     "record": record,
-    "confirm": lambda name, term: store.confirm(read_pair(name).name, int(term)),
+    "confirm": lambda name, term: store.confirm(read_any_pair(name).name, int(term)),
     "wake": wake,
+    "hurry": lambda name: store.request_copy(read_any_pair(name).name),
     "save": extra_writes.save,
     "fetch": copy.fetch,
     "stop": copy.stop,

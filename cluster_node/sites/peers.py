@@ -11,7 +11,7 @@ from typing import Any
 from cluster_node.base.copy_source import tls_context
 from cluster_node.base.site_permit import clock
 from cluster_node.sites.record import Record
-from cluster_node.sites.settings import Pair
+from cluster_node.sites.settings import BasePair
 from cluster_node.sites.state import NodeState
 from cluster_node.sites.store import keep_newer, read_record
 
@@ -43,7 +43,7 @@ class Peers:
         pause: A function that waits until the next request is due.
     """
 
-    def __init__(self, pair: Pair, pause: Callable[[], None]) -> None:
+    def __init__(self, pair: BasePair, pause: Callable[[], None]) -> None:
         self.pair, self.pause = pair, pause
         self.answers: dict[str, Answer] = {}
         self.asked_once = {node: threading.Event() for node in pair.addresses if node != pair.node}

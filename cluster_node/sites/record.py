@@ -1,4 +1,4 @@
-"""The record of which site of a database is active."""
+"""The record of which site of a database or a share is active."""
 
 from dataclasses import dataclass, replace
 

@@ -1,8 +1,8 @@
 """The settings that role sites writes for this node."""
 
 from collections.abc import Mapping
-from dataclasses import dataclass
-from typing import Any
+from dataclasses import dataclass, fields
+from typing import Any, ClassVar
 
 from cluster_node.base.copy_source import CopySource
 from cluster_node.base.errors import RefusedError
@@ -11,8 +11,8 @@ from cluster_node.base.site_primary import SERVICE_SETTINGS
 
 
 @dataclass(frozen=True)
-class Pair:
-    """A database with two sites, as this node sees it. roles/sites/meta/argument_specs.yml describes most fields.
+class BasePair:
+    """Two sites, as this node sees them. roles/sites/meta/argument_specs.yml describes most fields.
 
     Attributes:
         node: The name of this node.
@@ -21,18 +21,13 @@ class Pair:
         common: The settings that all pairs share: ports, certificates and the account for replication.
     """
 
+    kind: ClassVar[str]
     name: str
     second: str
-    engine: str
-    mode: str
     node: str
     addresses: Mapping[str, str]
     sites: Mapping[str, str]
     lease: int
-    max_lag: int
-    domain: int
-    port: int
-    password: str
     common: Mapping[str, Any]
 
     @property
@@ -53,30 +48,59 @@ class Pair:
         """Return the name of the node with an address; the address itself if it is unknown."""
         return next((node for node, own in self.addresses.items() if own == address), address)
 
+
+@dataclass(frozen=True)
+class Pair(BasePair):
+    """A database with two sites."""
+
+    kind: ClassVar[str] = "database"
+    engine: str
+    mode: str
+    max_lag: int
+    domain: int
+    port: int
+    password: str
+
     def copy_source(self, node: str) -> CopySource:
         """Return a client for the service that sends copies of a node's data (role backup_source)."""
         settings = {**self.common, "port": self.common["source_port"]}
         return CopySource(settings, {"name": node, "address": self.addresses[node]})
 
 
-def read_pairs() -> dict[str, Pair]:
+@dataclass(frozen=True)
+class SharePair(BasePair):
+    """A share with two sites."""
+
+    kind: ClassVar[str] = "share"
+    interval: int
+    folder: str
+
+
+def read_all_pairs() -> dict[str, BasePair]:
     """Return the pairs of this node by name."""
     common = read_json(SERVICE_SETTINGS)
-    plain = ("name", "second", "engine", "mode", "lease", "max_lag", "domain", "port", "password")
+    rows = [*((Pair, row) for row in common["pairs"]), *((SharePair, row) for row in common["shares"])]
     return {
-        row["name"]: Pair(
+        row["name"]: kind(
             node=common["node"],
             addresses={node["name"]: node["address"] for node in row["nodes"]},
             sites={node["name"]: node["site"] for node in row["nodes"]},
             common=common,
-            **{name: row[name] for name in plain},
+            **{field.name: row[field.name] for field in fields(kind) if field.name in row},
         )
-        for row in common["pairs"]
+        for kind, row in rows
     }
 
 
-def read_pair(name: str) -> Pair:
+def read_any_pair(name: str) -> BasePair:
     """Return a pair. Raises RefusedError if this node does not belong to it."""
-    if pair := read_pairs().get(name):
+    if pair := read_all_pairs().get(name):
         return pair
     raise RefusedError(f"this node has no settings for the sites of {name}. Next: cluster up")
+
+
+def read_pair(name: str) -> Pair:
+    """Return the pair of a database. Raises RefusedError if this node does not belong to it."""
+    if isinstance(pair := read_any_pair(name), Pair):
+        return pair
+    raise RefusedError(f"{name} is not a database")

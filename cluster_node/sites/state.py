@@ -1,10 +1,11 @@
-"""The state that a node reports about its database server, and what follows from the states of two nodes."""
+"""The state that a node reports about its server or brick, and what follows from the states of two nodes."""
 
 import secrets
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
 from typing import Any
 
+from cluster_node.glusterfs.marks import Mark
 from cluster_node.mysql import positions
 
 MAX_ANCESTORS = 30  # a site that has missed more histories needs a new copy of the data
@@ -68,6 +69,9 @@ class NodeState:
         silence: The seconds since the other site last reported its position; None if it never did.
         problem: Why the node does not do what the record says.
         needs_copy: Whether only a new copy of the data solves that problem.
+        mark: Only for shares: where the files of the node's brick come from.
+        copy_seconds: Only for shares: how long this node's last copy of the files took.
+        saved: Only for shares: the directories with files that a copy has replaced.
     """
 
     node: str
@@ -87,6 +91,9 @@ class NodeState:
     silence: float | None = None
     problem: str = ""
     needs_copy: bool = False
+    mark: Mark | None = None
+    copy_seconds: float | None = None
+    saved: tuple[str, ...] = ()
 
     @classmethod
     def from_json(cls, row: Mapping[str, Any]) -> "NodeState":
@@ -95,6 +102,8 @@ class NodeState:
         known["members"] = tuple(row["members"])
         known["history"] = History(**row["history"]) if row["history"] else None
         known["receiver"] = Receiver(**row["receiver"]) if row["receiver"] else None
+        known["mark"] = Mark(**row["mark"]) if row.get("mark") else None
+        known["saved"] = tuple(row.get("saved", ()))
         return cls(**known)
 
     @property

@@ -13,6 +13,7 @@ from cluster_node.sites.state import NodeState
 
 HOME = "/var/lib/cluster-sites"
 COPY_NOTE = f"{HOME}/copy"  # exists while the data of this node is replaced with a copy
+METRICS = {"database": "cluster_site", "share": "cluster_share_site"}  # how their names begin, by the kind of pair
 
 
 def read_record(pair: str) -> Record:
@@ -56,26 +57,40 @@ def forget_confirmation(pair: str) -> None:
         os.unlink(f"{RUN}/{pair}.confirmed")
 
 
+def request_copy(pair: str) -> None:
+    """Ask the service to copy the files of a share without its usual pause."""
+    write_atomically(f"{RUN}/{pair}.copy-now", "", durable=False)
+
+
+def take_copy_request(pair: str) -> bool:
+    """Return whether a copy was requested since the last call."""
+    try:
+        os.unlink(f"{RUN}/{pair}.copy-now")
+    except FileNotFoundError:
+        return False
+    return True
+
+
 def report_file(pair: str) -> str:
     """Return the file from which the control machine reads the record and the state."""
     return f"{RUN}/{pair}.json"
 
 
-def write_report(pair: str, record: Record, state: NodeState | None) -> None:
+def write_report(pair: str, kind: str, record: Record, state: NodeState | None) -> None:
     """Write the report, and the metrics. A witness has no state."""
     report = {"record": asdict(record), "state": asdict(state) if state else None}
     write_atomically(report_file(pair), json.dumps(report), 0o600, durable=False)
     if state:
-        write_atomically(f"{RUN}/{pair}.prom", metrics(pair, state), durable=False)
+        write_atomically(f"{RUN}/{pair}.prom", metrics(pair, kind, state), durable=False)
 
 
-def metrics(pair: str, state: NodeState) -> str:
+def metrics(pair: str, kind: str, state: NodeState) -> str:
     """Return a state in Prometheus's text format. Role node_exporter adds it to its metrics."""
-    labels = f'{{database="{pair}",group="{state.site}"}}'
+    prefix, labels = METRICS[kind], f'{{{kind}="{pair}",group="{state.site}"}}'
     values = {
         "writable": int(state.writable),
         "following": int(state.follows),
         "delay_seconds": state.delay,
         "backlog_transactions": state.backlog,
     }
-    return "".join(f"cluster_site_{name}{labels} {value}\n" for name, value in values.items() if value is not None)
+    return "".join(f"{prefix}_{name}{labels} {value}\n" for name, value in values.items() if value is not None)

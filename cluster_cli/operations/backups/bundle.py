@@ -25,7 +25,7 @@ from cluster_cli.security.secrets.vault_format import HEADER
 from cluster_cli.topology.files import certificate_files, resolve_path
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.playbook_files import is_large, playbook_files
-from cluster_cli.topology.site_pairs import pairs
+from cluster_cli.topology.site_pairs import all_pairs
 
 FORMAT = 1
 MAX_BYTES = 16 << 20
@@ -154,7 +154,7 @@ def named_files(topology: Topology, path: Path) -> Iterator[Path]:
     yield from (resolve_path(path, web.site) for web in topology.web.values() if web.site)
     yield from (resolve_path(path, each.signed_by) for each in topology.system.repositories.values())
     yield from (resolve_path(path, name) for _, name in certificate_files(topology))
-    yield from (resolve_path(path, pair.settings.hook) for pair in pairs(topology).values() if pair.settings.hook)
+    yield from (resolve_path(path, pair.settings.hook) for pair in all_pairs(topology) if pair.settings.hook)
     yield from (file for file in playbook_files(topology, path) if not is_large(file))
 
 

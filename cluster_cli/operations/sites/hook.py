@@ -4,16 +4,17 @@ import os
 import subprocess
 
 from cluster_cli.base.errors import ClusterError
-from cluster_cli.databases.live import Live
-from cluster_cli.operations.sites.nodes import pair
+from cluster_cli.databases.live import Live, LiveShare
+from cluster_cli.operations.sites.nodes import LiveSite, pair
 from cluster_cli.services.database.status import client_addresses
+from cluster_cli.services.shares.status import nfs_address
 from cluster_cli.topology.databases import DATABASE_PORT
 from cluster_cli.topology.files import resolve_path
 
 SECONDS = 300
 
 
-def run_hook(live: Live) -> None:
+def run_hook(live: LiveSite) -> None:
     """Run the hook of the pair for the site `live`, if there is one. Raises ClusterError if it fails."""
     if (name := pair(live).settings.hook) is None:
         return
@@ -22,7 +23,7 @@ def run_hook(live: Live) -> None:
         done = subprocess.run(
             [resolve_path(topology, name).absolute()],
             cwd=topology.parent,
-            env=os.environ | variables(live),
+            env=os.environ | (variables(live) if isinstance(live, Live) else share_variables(live)),
             stdin=subprocess.DEVNULL,
             capture_output=True,
             text=True,
@@ -35,6 +36,16 @@ def run_hook(live: Live) -> None:
     if done.returncode != 0:
         raise hook_error(live, name, (done.stderr or done.stdout).strip()[-300:] or f"exit code {done.returncode}")
     live.tell("", f"ran {name}")
+
+
+def share_variables(live: LiveShare) -> dict[str, str]:
+    """Return the environment variables for a share. The address is that of NFS, and is empty without it."""
+    address = nfs_address(live.workspace.topology, live.name, live.share) or ""
+    return {
+        "CLUSTER_SHARE": pair(live).first,
+        "CLUSTER_ACTIVE": live.name,
+        "CLUSTER_ADDRESS": address.rpartition(":")[0],
+    }
 
 
 def variables(live: Live) -> dict[str, str]:
@@ -54,7 +65,7 @@ def variables(live: Live) -> dict[str, str]:
     }
 
 
-def hook_error(live: Live, name: str, why: str) -> ClusterError:
+def hook_error(live: LiveSite, name: str, why: str) -> ClusterError:
     """Return the error for a hook that failed."""
     hint = f"fix it, then run it again with: cluster site switch {live.name}"
     return ClusterError(f"{live.name} takes the writes, but the hook {name} failed", why=why, hint=hint)

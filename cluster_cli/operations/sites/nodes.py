@@ -8,28 +8,30 @@ from dataclasses import asdict
 from typing import Any
 
 from cluster_cli.base.attempts import attempts
+from cluster_cli.base.durations import short_duration
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.contract.site_reports import PROGRAM, Reports, question
-from cluster_cli.databases.live import Live
+from cluster_cli.databases.live import Live, LiveShare
 from cluster_cli.databases.modes import mode_of
 from cluster_cli.databases.plan import refused
 from cluster_cli.databases.questions import outcomes
 from cluster_cli.nodes.step_result import step_result
-from cluster_cli.topology.site_pairs import Pair, pair_of
+from cluster_cli.topology.site_pairs import Pair, pair_of, share_pair_of
 from cluster_node.sites.record import Record
 from cluster_node.sites.state import NodeState
 
 AGAIN = "fix the cause, then run the same command again"
+LiveSite = Live | LiveShare
 
 
-def pair(live: Live) -> Pair:
-    """Return the pair of which a database is a site."""
-    found = pair_of(live.workspace.topology, live.name)
+def pair(live: LiveSite) -> Pair:
+    """Return the pair of which a database or a share is a site."""
+    found = (share_pair_of if isinstance(live, LiveShare) else pair_of)(live.workspace.topology, live.name)
     assert found, "the command has selected a site"
     return found
 
 
-def read_reports(live: Live, nodes: Collection[str] | None = None) -> Reports:
+def read_reports(live: LiveSite, nodes: Collection[str] | None = None) -> Reports:
     """Return the reports of these nodes; by default of both sites and the witness."""
     both = pair(live)
     return Reports.of(
@@ -38,7 +40,7 @@ def read_reports(live: Live, nodes: Collection[str] | None = None) -> Reports:
 
 
 def wait_until(
-    live: Live,
+    live: LiveSite,
     before: Reports,
     condition: Callable[[Reports], object],
     seconds: float,
@@ -58,13 +60,13 @@ def wait_until(
     return reports
 
 
-def step(live: Live, node: str, *words: str, stdin: str = "", seconds: float = 900) -> dict[str, Any]:
+def step(live: LiveSite, node: str, *words: str, stdin: str = "", seconds: float = 900) -> dict[str, Any]:
     """Run a step of cluster_node/sites/main.py. Raises ClusterError with the node's reason."""
     answer = live.run(node, f"{PROGRAM} {shlex.join(words)}", stdin=stdin, seconds=seconds)
-    return step_result(answer, f"step {words[0]} failed on {node}", f"database {live.name}", AGAIN)
+    return step_result(answer, f"step {words[0]} failed on {node}", f"{pair(live).kind} {live.name}", AGAIN)
 
 
-def send_record(live: Live, record: Record, nodes: Collection[str]) -> set[str]:
+def send_record(live: LiveSite, record: Record, nodes: Collection[str]) -> set[str]:
     """Store a record on these nodes, and return the nodes that now have the record's term.
 
     The nodes forward the record to the other nodes by themselves.
@@ -94,8 +96,10 @@ def is_open(reports: Reports, site: str) -> bool:
     return is_active and bool(members) and all(each.writable and each.term == record.term for each in members)
 
 
-def recovery(live: Live, reports: Reports) -> str:
+def recovery(live: LiveSite, reports: Reports) -> str:
     """Return advice on how to start a site that has no working members."""
+    if isinstance(live, LiveShare):
+        return "start its nodes, then: cluster up"
     command = f"{mode_of(live).after_outage} {live.name}"
     return command if reports.at(live.name) else f"start its nodes (in a lab: cluster up), then: {command}"
 
@@ -123,11 +127,21 @@ def node_facts(reports: Reports, node: str) -> Iterator[str]:
     elif node not in reports.states:
         yield f"witness, has {reports.records[node].active} as the active site"
     else:
-        yield from state_facts(reports.states[node])
+        yield from (brick_facts if reports.pair.is_share else state_facts)(reports.states[node])
+
+
+def brick_facts(state: NodeState) -> Iterator[str]:
+    """Yield the facts about a node with a copy of a share."""
+    yield state.site
+    yield "its copy is down" if not state.member else "takes writes" if state.writable else "read-only"
+    if state.mark and state.delay is not None:
+        yield f"has the files that {state.mark.site} had {short_duration(state.delay)} ago"
+    if state.receiver and state.follows:
+        yield f"copies from {state.receiver.source}"
 
 
 def state_facts(state: NodeState) -> Iterator[str]:
-    """Yield the facts about a node with data."""
+    """Yield the facts about a node with a database server."""
     yield state.site
     if not state.member:
         yield "not in its group"

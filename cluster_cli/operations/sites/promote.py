@@ -13,6 +13,7 @@ from cluster_cli.databases.plan import Plan, refused
 from cluster_cli.operations.sites.hook import run_hook
 from cluster_cli.operations.sites.nodes import (
     AGAIN,
+    LiveSite,
     evidence,
     is_open,
     move_record,
@@ -42,7 +43,7 @@ class Protection(Enum):
     NONE = ""
 
 
-def make_plan(live: Live) -> Plan:
+def make_plan(live: LiveSite) -> Plan:
     """Return the plan.
 
     Raises ClusterError if this site has no usable data, or if `cluster site switch` can move the writes instead.
@@ -52,10 +53,10 @@ def make_plan(live: Live) -> Plan:
     if is_open(reports, live.name) and not reports.takes_writes(old):
         return Plan("", f"keep {live.name} as the active site", lines, details={"reports": reports})
     if own is None:
-        raise refused(f"{live.name} cannot take writes", "its group is down:", recovery(live, reports), lines)
-    if own.history is None and reports.record.active != live.name:
+        raise refused(f"{live.name} cannot take writes", f"{reports.outage}:", recovery(live, reports), lines)
+    if not reports.has_data(live.name) and reports.record.active != live.name:
         what = f"{live.name} has never had a copy of the data"
-        raise refused(what, "state of the nodes:", "restore the database instead: cluster restore --help", lines)
+        raise refused(what, "state of the nodes:", "restore a backup instead: cluster restore --help", lines)
     if reports.takes_writes(old) and reports.receiver(live.name):
         hint = f"move the writes without a loss: cluster site switch {live.name}"
         raise refused(f"{old} is working", f"it takes writes, and {live.name} follows it:", hint, lines)
@@ -65,13 +66,17 @@ def make_plan(live: Live) -> Plan:
     refuse_silent_members(reports, live.nodes)
     protection = protection_from(live, reports)
     details = {"reports": reports, "protection": protection}
-    lines += (*loss(live, reports), f"{old}: {protection.value or 'nothing keeps it from taking writes'}")
+    lines += (
+        *(lost_files if reports.pair.is_share else loss)(live, reports),
+        f"{old}: {protection.value or 'nothing keeps it from taking writes'}",
+    )
     if reports.at(old) and not reports.latest(old):
-        lines += (f"nodes of {old} answer; to start it again without a loss: {mode_of(live).after_outage} {old}",)
+        start = f"{mode_of(live).after_outage} {old}" if isinstance(live, Live) else "cluster up"
+        lines += (f"nodes of {old} answer; to start it again without a loss: {start}",)
     return Plan("", f"let {live.name} take the writes", lines, stake(live.name, old, protection), details)
 
 
-def protection_from(live: Live, reports: Reports) -> Protection:
+def protection_from(live: LiveSite, reports: Reports) -> Protection:
     """Return what will keep the other site from taking writes."""
     both, record = reports.pair, reports.record
     if all(node in reports.states for node in both.data_nodes if node not in live.nodes):
@@ -83,7 +88,7 @@ def protection_from(live: Live, reports: Reports) -> Protection:
     )
 
 
-def loss(live: Live, reports: Reports) -> tuple[str, ...]:
+def loss(live: LiveSite, reports: Reports) -> tuple[str, ...]:
     """Return lines about what this site has received, and what it probably lacks."""
     states, old = reports.at(live.name), reports.pair.other(live.name)
     received = [state.receiver.received for state in states if state.receiver]
@@ -101,6 +106,16 @@ def loss(live: Live, reports: Reports) -> tuple[str, ...]:
     return (*lines, f"missing: about {estimate} of writes before that contact, and all writes after it")
 
 
+def lost_files(live: LiveSite, reports: Reports) -> tuple[str, ...]:
+    """Return lines about what this site of a share lacks."""
+    old, delay = reports.pair.other(live.name), reports.delay(live.name)
+    if delay is None:
+        return (f"missing: everything that {old} has written since {live.name} last took writes",)
+    return (
+        f"missing: the changes at {old} since the last complete copy, which began {short_duration(delay)} ago",
+    )
+
+
 def stake(new: str, old: str, protection: Protection) -> str:
     """Return the warning that the operator must confirm."""
     text = f"writes that only {old} has will be missing from {new}"
@@ -109,7 +124,7 @@ def stake(new: str, old: str, protection: Protection) -> str:
     return text
 
 
-def carry_out(live: Live, plan: Plan) -> None:
+def carry_out(live: LiveSite, plan: Plan) -> None:
     """Take the writes unless this site has them already, and run the hook."""
     if protection := plan.details.get("protection"):
         take_writes(live, plan.details["reports"], protection)
@@ -118,7 +133,7 @@ def carry_out(live: Live, plan: Plan) -> None:
     run_hook(live)
 
 
-def take_writes(live: Live, reports: Reports, protection: Protection) -> None:
+def take_writes(live: LiveSite, reports: Reports, protection: Protection) -> None:
     """Stop the other site as far as possible, apply what has arrived, and take the writes."""
     record = move_record(reports, live.name)
     record = replace(record, alone=record.alone or protection is Protection.NONE)
@@ -130,7 +145,7 @@ def take_writes(live: Live, reports: Reports, protection: Protection) -> None:
 
 
 def wait_for_other_site(
-    live: Live, reports: Reports, protection: Protection, record: Record, stored: set[str]
+    live: LiveSite, reports: Reports, protection: Protection, record: Record, stored: set[str]
 ) -> Reports:
     """Wait until the other site takes no writes. Raises ClusterError if the promised protection does not hold."""
     both, old = reports.pair, reports.pair.other(live.name)
@@ -153,7 +168,7 @@ def wait_for_other_site(
     return reports
 
 
-def take_over(live: Live, reports: Reports, record: Record) -> None:
+def take_over(live: LiveSite, reports: Reports, record: Record) -> None:
     """Tell the nodes of this site to take writes without waiting for the other site's last transactions."""
     own = [node for node in live.nodes if node in reports.records]
     live.on_all(own, lambda node: step(live, node, "confirm", pair(live).first, str(record.term), seconds=15))

@@ -1,13 +1,15 @@
-"""Move the writes of a database to its other site, without losing any."""
+"""Move the writes of a database or a share to its other site, without losing any."""
 
 from cluster_cli.base.counts import count
+from cluster_cli.base.durations import short_duration
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.contract.site_reports import Reports
 from cluster_cli.databases.fence_file import is_fenced
-from cluster_cli.databases.live import Live
+from cluster_cli.databases.live import Live, LiveShare
 from cluster_cli.databases.plan import Plan, refused
 from cluster_cli.operations.sites.hook import run_hook
 from cluster_cli.operations.sites.nodes import (
+    LiveSite,
     evidence,
     is_open,
     move_record,
@@ -17,6 +19,7 @@ from cluster_cli.operations.sites.nodes import (
     send_record,
     wait_until,
 )
+from cluster_cli.operations.sites.shares import freshly_copied
 
 NEAR_SECONDS = 2.5  # a site counts as caught up if it has no backlog and lags by at most this many seconds
 CATCH_UP_SECONDS = 30.0
@@ -24,7 +27,7 @@ MOVE_SECONDS = 20.0  # clients wait for at most this long before the writes retu
 OPEN_SECONDS = 60.0
 
 
-def make_plan(live: Live) -> Plan:
+def make_plan(live: LiveSite) -> Plan:
     """Return the plan. Raises ClusterError if a site is down, or if this site does not follow the other."""
     reports = read_reports(live)
     lines, record, old = evidence(reports), reports.record, reports.pair.other(live.name)
@@ -34,7 +37,7 @@ def make_plan(live: Live) -> Plan:
         why = f"it is the active site already, but {reports.problem(live.name) or 'it is still starting'}:"
         raise refused(f"{live.name} takes no writes", why, "see: cluster status", lines)
     if reports.latest(live.name) is None:
-        raise refused(f"{live.name} cannot take writes", "its group is down:", recovery(live, reports), lines)
+        raise refused(f"{live.name} cannot take writes", f"{reports.outage}:", recovery(live, reports), lines)
     if reports.latest(old) is None:
         hint = f"see: cluster status; if {old} is lost: cluster site promote {live.name}"
         raise refused("a switch needs both sites", f"{old} cannot hand over its last writes:", hint, lines)
@@ -42,23 +45,41 @@ def make_plan(live: Live) -> Plan:
         why = f"{reports.problem(live.name) or 'replication has not started'}:"
         raise refused(f"{live.name} does not follow {old}", why, f"cluster site rejoin {live.name}", lines)
     refuse_silent_members(reports, reports.pair.data_nodes)
-    for site in (live, Live(old, live.workspace.topology.databases[old], live.workspace)):
-        if is_fenced(site):
-            raise refused(
-                f"{site.name} is fenced", "a switch would allow writes again", f"cluster db unfence {site.name}"
-            )
+    if isinstance(live, Live):
+        refuse_fences(live, Live(old, live.workspace.topology.databases[old], live.workspace))
+    elif not record.moving:
+        lines += (last_copy(reports, live.name),)
     return Plan("", f"move the writes from {old} to {live.name}", lines, details={"reports": reports})
 
 
-def carry_out(live: Live, plan: Plan) -> None:
+def refuse_fences(*sites: Live) -> None:
+    """Raise ClusterError if one of these sites of a database is fenced."""
+    for site in filter(is_fenced, sites):
+        raise refused(
+            f"{site.name} is fenced", "a switch would allow writes again", f"cluster db unfence {site.name}"
+        )
+
+
+def last_copy(reports: Reports, site: str) -> str:
+    """Return a line about the pause that a switch of a share causes. Raises ClusterError without a first copy."""
+    if reports.delay(site) is None:
+        hint = f"wait for it: cluster site rejoin {site}"
+        raise refused(
+            f"{site} has no complete copy of the files yet", "state of the nodes:", hint, evidence(reports)
+        )
+    return f"writes pause during a final copy; the previous copy took {short_duration(reports.copy_seconds(site))}"
+
+
+def carry_out(live: LiveSite, plan: Plan) -> None:
     """Stop the writes, and wait until this site has taken over. If it cannot, reopen the other site for writes."""
     reports: Reports = plan.details["reports"]
     if reports.record.active != live.name:
         if not reports.record.moving:
-            reports = caught_up(live, reports)
+            reports = freshly_copied(live, reports) if isinstance(live, LiveShare) else caught_up(live, reports)
         send_record(live, move_record(reports, live.name), reports.records)
+    seconds = MOVE_SECONDS + 3 * reports.copy_seconds(live.name)
     reports = wait_until(
-        live, reports, lambda now: has_moved(now, live.name), MOVE_SECONDS, lambda now: missing(now, live.name)
+        live, reports, lambda now: has_moved(now, live.name), seconds, lambda now: missing(now, live.name)
     )
     if not has_moved(reports, live.name):
         raise return_writes(live, reports)
@@ -73,10 +94,12 @@ def has_moved(reports: Reports, site: str) -> bool:
 
 def missing(reports: Reports, site: str) -> str:
     """Return a text about what a site has yet to apply."""
+    if reports.pair.is_share:
+        return "the last changes to copy"
     return f"{count(reports.backlog(site) or 0, 'transaction')} to apply"
 
 
-def caught_up(live: Live, reports: Reports) -> Reports:
+def caught_up(live: LiveSite, reports: Reports) -> Reports:
     """Wait until this site has caught up. The other site still takes writes meanwhile, so clients do not wait."""
 
     def is_near(now: Reports) -> bool:
@@ -90,7 +113,7 @@ def caught_up(live: Live, reports: Reports) -> Reports:
     return reports
 
 
-def return_writes(live: Live, reports: Reports) -> ClusterError:
+def return_writes(live: LiveSite, reports: Reports) -> ClusterError:
     """Move the writes back to the other site, and return the error for the failed switch."""
     old, why = reports.pair.other(live.name), reports.problem(live.name) or f"it has {missing(reports, live.name)}"
     send_record(live, move_record(reports, old), reports.records)
@@ -103,7 +126,7 @@ def return_writes(live: Live, reports: Reports) -> ClusterError:
     return refused("the switch failed, and no site takes writes", f"{why}:", hint, evidence(reports))
 
 
-def wait_until_open(live: Live, reports: Reports, seconds: float) -> Reports:
+def wait_until_open(live: LiveSite, reports: Reports, seconds: float) -> Reports:
     """Wait until the active site takes writes. Raises ClusterError if that takes longer than `seconds`."""
     reports = wait_until(live, reports, lambda now: is_open(now, live.name), seconds, lambda _: "opening")
     if not is_open(reports, live.name):

@@ -1,4 +1,4 @@
-"""Refuse to mount shares over existing files."""
+"""Refuse to mount shares over existing files, and to remove the site of a share that has its latest files."""
 
 import json
 
@@ -26,4 +26,23 @@ def refuse_hidden_files(_topology: Topology, answers: Answers, _accepted: Accept
         )
 
 
-PRECHECK = Precheck("share_mounts.mount_points", arguments, refuse_hidden_files)
+def refuse_outdated_copies(topology: Topology, answers: Answers) -> None:
+    """Raise ClusterError if a share is only a copy of a site that the topology no longer has."""
+    for name, share in topology.shares.items():
+        writers = {answers[node]["writers"].get(name, name) for node in share.members if node in answers}
+        if writers and not writers & topology.shares.keys():
+            raise ClusterError(
+                f"share {name} is only a copy of {min(writers)}, which is no longer in the topology",
+                where=f"shares.{name}",
+                why=f"{min(writers)} is the active site, and can have newer files; no node was changed",
+                hint=f"add it again, run `cluster site switch {name}` or `promote`, and then remove it",
+            )
+
+
+def check(topology: Topology, answers: Answers, accepted: Accepted) -> None:
+    """Raise ClusterError if a run would hide files."""
+    refuse_hidden_files(topology, answers, accepted)
+    refuse_outdated_copies(topology, answers)
+
+
+PRECHECK = Precheck("share_mounts.mount_points", arguments, check)

@@ -9,6 +9,7 @@ from cluster_cli.topology.cache import cached_per_topology
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.names import host_names
 from cluster_cli.topology.shares import Share
+from cluster_cli.topology.site_pairs import share_pair_of
 
 CERTIFICATE = "glusterfs"
 COPY_METRICS, MOUNT_METRICS = "/run/cluster-share-copies/copies.prom", "/run/cluster-share-mounts/mounts.prom"
@@ -68,6 +69,7 @@ def volume(topology: Topology, address_of: Mapping[str, str], name: str, share: 
         "name": name,
         "nodes": list(addressed(address_of, share.members)),
         "arbiter": share.arbiter is not None,
+        "two_sites": share_pair_of(topology, name) is not None,
         "allowed_addresses": list(addressed(address_of, allowed)),
         "allowed_names": [common_name(topology, node) for node in allowed],
     }

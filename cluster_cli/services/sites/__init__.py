@@ -1,1 +1,1 @@
-"""Databases with a second site."""
+"""Databases and shares with a second site."""

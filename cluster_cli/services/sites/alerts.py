@@ -6,14 +6,50 @@ from cluster_cli.contract.alerts import Alert, absent, urgent_seconds
 from cluster_cli.topology.fields import SECOND
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.monitoring import Monitoring
-from cluster_cli.topology.site_pairs import pairs
+from cluster_cli.topology.site_pairs import pairs, share_pairs, share_site
 
 
 def alerts(topology: Topology, monitoring: Monitoring) -> Iterator[Alert]:
-    """Yield the alerts about second sites. The label `database` names the pair, and `group` one of its sites."""
-    now, known = urgent_seconds(monitoring), pairs(topology)
-    if not known:
-        return
+    """Yield the alerts about second sites. The label `database` or `share` names the pair, and `group` a site."""
+    if pairs(topology):
+        yield from database_alerts(topology, urgent_seconds(monitoring))
+    if share_pairs(topology):
+        yield from share_alerts(topology, urgent_seconds(monitoring))
+
+
+def share_alerts(topology: Topology, now: int) -> Iterator[Alert]:
+    """Yield the alerts about shares with two sites."""
+    known = share_pairs(topology)
+    yield Alert(
+        "ShareSiteNotFollowing",
+        absent("cluster_share_site_following", "share", known),
+        "critical",
+        "the files of share <share> do not reach its other site",
+        now,
+    )
+    yield Alert(
+        "ShareSiteLagging",
+        " or ".join(
+            f'min by (share, group) (cluster_share_site_delay_seconds{{share="{name}"}})'
+            f" > {share_site(topology, pair).max_lag // SECOND}"
+            for name, pair in known.items()
+        ),
+        "warning",
+        "<group> is <duration> behind the active site of share <share>",
+        now,
+    )
+    yield Alert(
+        "ShareSitesBothWritable",
+        "count by (share) (max by (share, group) (cluster_share_site_writable) == 1) > 1",
+        "critical",
+        "both sites of share <share> take writes",
+        now,
+    )
+
+
+def database_alerts(topology: Topology, now: int) -> Iterator[Alert]:
+    """Yield the alerts about databases with two sites."""
+    known = pairs(topology)
     yield Alert(
         "SiteNotFollowing",
         absent("cluster_site_following", "database", known),

@@ -1,26 +1,59 @@
 """Rules on second sites."""
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 
+from cluster_cli.topology.databases import Database
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.problems import FieldPath, Problem, did_you_mean
-from cluster_cli.topology.site_pairs import SHARED_FIELDS, balancers_of, linked_balancers, pairs
+from cluster_cli.topology.shares import Share
+from cluster_cli.topology.site_pairs import (
+    SHARED_FIELDS,
+    Pair,
+    all_pairs,
+    balancers_of,
+    linked_balancers,
+    pairs,
+    share_pairs,
+)
 
 
 def first_sites_exist(topology: Topology) -> Iterator[Problem]:
     """Report a `second_site.of` that is unknown, is a second site itself, or already has a second site."""
-    for name, database in topology.databases.items():
-        if database.second_site is None:
+    yield from first_site_problems("database", topology.databases, pairs(topology))
+    yield from first_site_problems("share", topology.shares, share_pairs(topology))
+
+
+def first_site_problems(
+    kind: str, entries: Mapping[str, Database | Share], known: Mapping[str, Pair]
+) -> Iterator[Problem]:
+    """Yield the problems of `first_sites_exist` for one section of the topology."""
+    for name, entry in entries.items():
+        if entry.second_site is None:
             continue
-        first = database.second_site.of
-        path: FieldPath = ("databases", name, "second_site", "of")
-        if first not in topology.databases:
-            hint = did_you_mean(first, topology.databases) or "name another entry under `databases`"
-            yield Problem(path, f'there is no database "{first}"', hint)
-        elif topology.databases[first].second_site:
-            yield Problem(path, f"{first} is a second site itself", "name a database without `second_site`")
-        elif (second := pairs(topology)[first].second) != name:
+        first = entry.second_site.of
+        path: FieldPath = (f"{kind}s", name, "second_site", "of")
+        if first not in entries:
+            hint = did_you_mean(first, entries) or f"name another entry under `{kind}s`"
+            yield Problem(path, f'there is no {kind} "{first}"', hint)
+        elif entries[first].second_site:
+            yield Problem(path, f"{first} is a second site itself", f"name a {kind} without `second_site`")
+        elif (second := known[first].second) != name:
             yield Problem(path, f"{first} already has the second site {second}", "remove one of them")
+
+
+def the_sites_of_shares_are_distinct(topology: Topology) -> Iterator[Problem]:
+    """Report nodes that are at both sites of a share, and names that `cluster site` could not tell apart."""
+    for pair in share_pairs(topology).values():
+        first, second = (topology.shares[site] for site in pair.sites)
+        if node := next((each for each in second.members if each in first.members), None):
+            at: FieldPath = ("shares", pair.second, "arbiter" if node == second.arbiter else "nodes")
+            yield Problem(at, f"{node} already has a copy of {pair.first}", "use nodes at another site")
+        for name in pair.sites:
+            if name in topology.databases or name in topology.caches:
+                what = (
+                    f"a database or cache is also named {name}, so `cluster site switch {name}` would be ambiguous"
+                )
+                yield Problem(("shares", name), what, "rename the one that is new")
 
 
 def both_sites_are_alike(topology: Topology) -> Iterator[Problem]:
@@ -54,9 +87,8 @@ def the_database_can_follow(topology: Topology) -> Iterator[Problem]:
 
 def the_witness_is_elsewhere(topology: Topology) -> Iterator[Problem]:
     """Report a witness that would fail together with a site, and a lease without a witness."""
-    for pair in pairs(topology).values():
-        witness = pair.settings.witness
-        path: FieldPath = ("databases", pair.second, "second_site")
+    for pair in all_pairs(topology):
+        witness, path = pair.settings.witness, pair.path
         sites = {name: node.site for name, node in topology.nodes.items()}
         if witness is None:
             if "lease" in pair.settings.model_fields_set:
@@ -66,7 +98,7 @@ def the_witness_is_elsewhere(topology: Topology) -> Iterator[Problem]:
                 (*path, "witness"), f"{witness} holds data of {pair.first}", "use a node at a third site"
             )
         elif (site := sites.get(witness)) and site in {sites.get(node) for node in pair.data_nodes}:
-            what = f"{witness} is at site {site}, so it would fail together with nodes of the database"
+            what = f"{witness} is at site {site}, so it would fail together with nodes of the {pair.kind}"
             yield Problem((*path, "witness"), what, "use a node at a third site")
 
 
@@ -90,6 +122,7 @@ def linked_backends_are_equal(topology: Topology) -> Iterator[Problem]:
 
 RULES = (
     first_sites_exist,
+    the_sites_of_shares_are_distinct,
     both_sites_are_alike,
     the_database_can_follow,
     the_witness_is_elsewhere,

@@ -1,4 +1,4 @@
-"""Databases with a second site: one site takes the writes, and the other follows it (docs/adr/0051)."""
+"""Databases and shares with a second site: one site takes the writes, the other follows (docs/adr/0051)."""
 
 from collections.abc import Iterator
 from typing import Any
@@ -18,10 +18,11 @@ from cluster_cli.topology.databases import DATABASE_PORT, REPLICATION_ACCOUNT
 from cluster_cli.topology.fields import SECOND
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.names import domain_id
-from cluster_cli.topology.site_pairs import SITE_PORT, Pair, pairs, pairs_on
+from cluster_cli.topology.shares import FOLDER
+from cluster_cli.topology.site_pairs import SITE_PORT, Pair, all_pairs, pairs_on, share_site, site_nodes
 from cluster_cli.topology.sources import nodes
 
-CERTIFICATE, UNIT = "sites", "cluster-sites"
+CERTIFICATE, UNIT, LEASE_GUARD = "sites", "cluster-sites", "cluster-share-lease"
 
 
 def on_node(cluster: Cluster, node: str) -> Iterator[Role]:
@@ -35,44 +36,62 @@ def on_node(cluster: Cluster, node: str) -> Iterator[Role]:
             "sites_source_port": SOURCE_PORT,
             "sites_certificate": folder(CERTIFICATE),
             "sites_authority": AUTHORITY,
-            "sites_pairs": [described(topology, pair, node) for pair in found],
+            "sites_pairs": [described_database(topology, pair, node) for pair in found if not pair.is_share],
+            "sites_shares": [described_share(topology, pair) for pair in found if pair.is_share],
         }
         metrics = tuple(f"{REPORTS}/{pair.first}.prom" for pair in found if node in pair.data_nodes)
-        yield Role("sites", variables, ("python3-pymysql",), (UNIT,), metrics)
+        copies_files = any(pair.is_share and node in pair.data_nodes for pair in found)
+        packages = ("python3-pymysql", *(("rsync", "socat") if copies_files else ()))
+        yield Role("sites", variables, packages, (UNIT, LEASE_GUARD) if copies_files else (UNIT,), metrics)
 
 
-def described(topology: Topology, pair: Pair, node: str) -> dict[str, Any]:
-    """Return a pair as the role expects it. A witness gets no password."""
+def described(topology: Topology, pair: Pair) -> dict[str, Any]:
+    """Return the fields that the role expects of every pair."""
     address_of = address_texts(topology, "cluster")
-    site_of = {member: site for site in pair.sites for member in topology.databases[site].nodes}
+    site_of = {member: site for site in pair.sites for member in site_nodes(topology, pair, site)}
     return {
         "name": pair.first,
         "second": pair.second,
-        "engine": topology.databases[pair.first].engine,
-        "mode": topology.databases[pair.first].mode,
         "nodes": [
             {"name": each, "address": address_of[each], "site": site_of.get(each, "")} for each in pair.nodes
         ],
         "lease": pair.settings.lease // SECOND if pair.settings.witness else 0,
-        "max_lag": max(1, topology.databases[site_of.get(node, pair.first)].max_lag // SECOND),
+    }
+
+
+def described_share(topology: Topology, pair: Pair) -> dict[str, Any]:
+    """Return a pair of shares as the role expects it."""
+    return described(topology, pair) | {
+        "interval": share_site(topology, pair).interval // SECOND,
+        "folder": FOLDER,
+    }
+
+
+def described_database(topology: Topology, pair: Pair, node: str) -> dict[str, Any]:
+    """Return a pair of databases as the role expects it. A witness gets no password."""
+    first, second = (topology.databases[site] for site in pair.sites)
+    return described(topology, pair) | {
+        "engine": first.engine,
+        "mode": first.mode,
+        "max_lag": max(1, (second if node in second.nodes else first).max_lag // SECOND),
         "domain": domain_id(topology, pair.first),
         "port": DATABASE_PORT,
-        "secret": database_account(pair.first, REPLICATION_ACCOUNT) if node in site_of else "",
+        "secret": database_account(pair.first, REPLICATION_ACCOUNT) if node in pair.data_nodes else "",
     }
 
 
 def listeners(topology: Topology) -> Iterator[Listener]:
     """Yield the port of each node, for the other nodes of its pairs."""
-    for node in dict.fromkeys(node for pair in pairs(topology).values() for node in pair.nodes):
+    for node in dict.fromkeys(node for pair in all_pairs(topology) for node in pair.nodes):
         own = pairs_on(topology, node)
         sources = nodes(topology, tuple(other for pair in own for other in pair.nodes))
-        path, address = ("databases", own[0].second, "second_site"), cluster_addresses(topology).get(node)
-        yield Listener(path, node, SITE_PORT, "the state of sites", "python3", sources, address)
+        address = cluster_addresses(topology).get(node)
+        yield Listener(own[0].path, node, SITE_PORT, "the state of sites", "python3", sources, address)
 
 
 SITES = Service(
     name="sites",
-    title="Connect the sites of databases",
+    title="Connect the sites of databases and shares",
     roles=("sites",),
     on_node=on_node,
     rules=RULES,
@@ -83,5 +102,5 @@ SITES = Service(
     alerts=alerts,
     status=(STATUS,),
     precheck=PRECHECK,
-    stop_if_removed=(UNIT,),
+    stop_if_removed=(LEASE_GUARD, UNIT),
 )

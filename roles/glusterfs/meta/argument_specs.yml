@@ -28,6 +28,9 @@ argument_specs:
             type: bool
             required: true
             description: Whether the last node is an arbiter, which stores the names of the files but not their content.
+          two_sites:
+            type: bool
+            description: Whether the share is read-only unless role sites allows writes. False by default.
           allowed_addresses:
             type: list
             elements: str

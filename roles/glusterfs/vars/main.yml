@@ -4,6 +4,7 @@ __glusterfs_settings: /etc/cluster/glusterfs.json
 __glusterfs_config: /etc/glusterfs/glusterd.vol
 __glusterfs_drop_in: /etc/systemd/system/glusterd.service.d/50-cluster.conf
 __glusterfs_program: /usr/local/lib/cluster/glusterfs
+__glusterfs_filter: /usr/local/lib/cluster/glusterfs-filter # see cluster_node/glusterfs/gate.py
 __glusterfs_run: /usr/bin/python3 -IB {{ __glusterfs_program }}
 __glusterfs_reporter: cluster-share-copies
 __glusterfs_reporter_unit: /etc/systemd/system/cluster-share-copies.service
@@ -28,12 +29,21 @@ __glusterfs_options:
   ssl.ca-list: "{{ glusterfs_authority }}"
   ssl.certificate-depth: '2'
 
+__glusterfs_two_sites:
+  features.read-only: 'on'
+  # Otherwise, closing a file succeeds before its data has arrived. That data would be lost when a site stops its writes.
+  performance.flush-behind: 'off'
+  # Bricks do not become writable at the same instant. Otherwise, a file could be created on the first brick alone.
+  cluster.optimistic-change-log: 'off'
+__glusterfs_one_site: {features.read-only: 'off', performance.flush-behind: 'on', cluster.optimistic-change-log: 'on'}
+
 __glusterfs_volumes: >-
   {%- set found = [] -%}
   {%- for share in glusterfs_shares -%}
   {%-   set allowed = {'auth.allow': share['allowed_addresses'] | join(','), 'auth.ssl-allow': share['allowed_names'] | join(',')} -%}
+  {%-   set sites = __glusterfs_two_sites if share['two_sites'] | default(false) else __glusterfs_one_site -%}
   {%-   set _ = found.append({'name': share['name'], 'folder': __glusterfs_data ~ '/' ~ share['name'], 'nodes': share['nodes'],
-                              'arbiter': share['arbiter'], 'options': __glusterfs_options | combine(allowed)}) -%}
+                              'arbiter': share['arbiter'], 'options': __glusterfs_options | combine(allowed, sites)}) -%}
   {%- endfor -%}
   {{ found }}
 

@@ -9,3 +9,5 @@ sites_certificate: /etc/cluster/certificates/sites
 sites_authority: /etc/cluster/certificates/ca.pem
 # The databases for which this node is a data node or the witness. meta/argument_specs.yml describes their fields.
 sites_pairs: []
+# The same for shares.
+sites_shares: []

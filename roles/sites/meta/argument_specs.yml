@@ -1,7 +1,7 @@
 ---
 argument_specs:
   main:
-    short_description: Let one site of a database take the writes, and the other follow it
+    short_description: Let one site of a database or share take the writes, and the other follow it
     options:
       sites_node:
         type: str
@@ -71,3 +71,33 @@ argument_specs:
             type: str
             required: true
             description: Name of the secret with the replication password. Empty on the witness.
+      sites_shares:
+        type: list
+        elements: dict
+        description: The shares of which this node has a copy, or is the witness.
+        options:
+          name:
+            type: str
+            required: true
+            description: Name of the first site and its volume. This site is active initially.
+          second:
+            type: str
+            required: true
+            description: Name of the second site and its volume.
+          nodes:
+            type: list
+            elements: dict
+            required: true
+            description: As in `sites_pairs`.
+          lease:
+            type: int
+            required: true
+            description: As in `sites_pairs`.
+          interval:
+            type: int
+            required: true
+            description: Seconds between two copies of the files.
+          folder:
+            type: str
+            required: true
+            description: Directory in which role glusterfs keeps its bricks.

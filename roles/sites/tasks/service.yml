@@ -7,6 +7,20 @@
     healthy: python3 -IB {{ __sites_program }} healthy
     timeout: 60
 
+- name: Write the unit that enforces the leases of shares
+  cluster.core.managed_files:
+    files:
+      - path: "{{ __sites_guard_unit }}"
+        content: "{{ lookup('cluster.core.template', 'share-lease.service.j2') }}"
+  when: __sites_copies_files
+
+- name: Enforce the leases of shares
+  cluster.core.service_config:
+    service: cluster-share-lease
+    restart_config: ["{{ __sites_program }}", "{{ __sites_guard_unit }}"]
+    reload: false
+  when: __sites_copies_files
+
 # This task comes last, because only cluster-sites makes a restarted server writable again. Only Galera needs it: in the
 # other modes, servers always start read-only.
 - name: Make the server start read-only

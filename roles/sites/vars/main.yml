@@ -1,7 +1,13 @@
 ---
-__sites_packages: [python3-pymysql]
+# Whether this node has a copy of a share with two sites.
+__sites_copies_files: >-
+  {{ sites_shares | map(attribute='nodes') | flatten | selectattr('name', 'eq', sites_node) | selectattr('site') | list | length > 0 }}
+__sites_packages:
+  without_files: [python3-pymysql]
+  with_files: [python3-pymysql, rsync, socat]
 __sites_home: /var/lib/cluster-sites
 __sites_settings: /etc/cluster/sites.json
 __sites_program: /usr/local/lib/cluster/sites
 __sites_unit: /etc/systemd/system/cluster-sites.service
+__sites_guard_unit: /etc/systemd/system/cluster-share-lease.service
 __sites_user: cluster_replication # database account for replication

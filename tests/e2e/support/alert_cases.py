@@ -17,6 +17,7 @@ from .command import CHECKOUT
 
 TOPOLOGY = CHECKOUT / "tests" / "golden" / "inventories" / "monitoring.yml"  # has everything that can be monitored
 TWO_SITES = CHECKOUT / "inventories" / "two-sites" / "topology.yml"  # has the alerts that TOPOLOGY lacks
+SHARE_SITES = CHECKOUT / "tests/golden/inventories/share-sites.yml"
 WATCHER = "mon1"
 STEP = 15  # seconds between two values of a series
 MARGIN = 120  # seconds that a rule may take to fire, in addition to its `for`
@@ -80,6 +81,8 @@ def one(series: str, wrong: float, well: float, *, says: str = "", **labels: str
 
 
 FOLLOWING = 'cluster_site_following{database="main",group="west"}'
+COPYING = 'cluster_share_site_following{share="uploads",group="west"}'
+SHARE_WRITES = 'cluster_share_site_writable{{share="uploads",group="{}"}}'
 SITE_WRITES = 'cluster_site_writable{{database="main",group="{}"}}'
 UP = 'up{job="node",instance="lb1"}'
 DISK = {"instance": "db1", "mountpoint": "/"}
@@ -472,6 +475,17 @@ CASES: tuple[Case, ...] = (
         {SITE_WRITES.format("east"): always(1), SITE_WRITES.format("west"): always(0)},
         {"database": "main"},
     ),
+    Case("ShareSiteNotFollowing", {COPYING: always(0)}, {COPYING: always(1)}, {"share": "uploads"}),
+    Case(
+        "ShareSiteLagging",
+        *one("cluster_share_site_delay_seconds", 365, 70, says="6m 5s", share="uploads", group="west"),
+    ),
+    Case(
+        "ShareSitesBothWritable",
+        {SHARE_WRITES.format("east"): always(1), SHARE_WRITES.format("west"): always(1)},
+        {SHARE_WRITES.format("east"): always(1), SHARE_WRITES.format("west"): always(0)},
+        {"share": "uploads"},
+    ),
     Case("QuorumLost", *one("cluster_database_quorum", 0, 1, instance="db1", database="main")),
     Case("GroupSmall", *one("cluster_database_members", 2, 3, says="2", instance="my1", database="books")),
     Case(
@@ -577,9 +591,11 @@ def rules(known: Topology) -> Rules:
 
 def all_groups() -> list[dict[str, Any]]:
     """Return the groups of rules of the topology with all services, plus a group with the site alerts."""
-    sites = parse(TWO_SITES.read_text(encoding="utf-8") + "monitoring: {nodes: [witness1]}\n")
-    assert sites.monitoring
-    site_rules = [alert.as_rule() for alert in SITES.alerts(sites, sites.monitoring)]
+    site_rules = []
+    for path in (TWO_SITES, SHARE_SITES):
+        sites = parse(path.read_text(encoding="utf-8") + "monitoring: {nodes: [witness1]}\n")
+        assert sites.monitoring
+        site_rules += [alert.as_rule() for alert in SITES.alerts(sites, sites.monitoring)]
     return [*groups(cluster_of(topology()), WATCHER), {"name": "sites", "rules": site_rules}]
 
 

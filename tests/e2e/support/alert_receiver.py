@@ -15,7 +15,7 @@ from ..conftest import Stack, place, running
 from .command import cluster, wait_for
 
 TOKEN = "a-token-for-this-test"
-ABOUT = ("instance", "address", "proxy", "database", "cache")  # the first of these labels names an alert's subject
+ABOUT = ("instance", "address", "proxy", "database", "cache", "share")  # the first one names the subject
 PATIENCE = 60  # seconds; an alert needs about five, but the machine may be busy
 
 

@@ -102,6 +102,18 @@ def _read_until(process: "subprocess.Popen[str]", stage: str) -> str:
     return "".join(output)
 
 
+def interrupt(seconds: float, *words: str | Path) -> None:
+    """Start a command, kill it after some seconds, and print how far it got."""
+    process, name = start(*words), " ".join(map(str, words[:3]))
+    try:
+        process.communicate(timeout=seconds)
+        print(f"`{name}` ended before {seconds:.1f} s")
+    except subprocess.TimeoutExpired:
+        os.killpg(process.pid, signal.SIGKILL)
+        lines = process.communicate()[1].splitlines()
+        print(f"`{name}` killed after {seconds:.1f} s, at: {lines[-1].strip() if lines else 'its start'}")
+
+
 def wait_for(what: str, true: Callable[[], object], seconds: float, every: float = 0.1) -> float:
     """Wait until a condition is true, and return the seconds waited. Fails the test after `seconds`."""
     began = time.monotonic()

@@ -1,4 +1,4 @@
-"""Tests of databases with two sites: one site takes the writes, and the other follows it."""
+"""Tests of databases and shares with two sites: one site takes the writes, and the other follows it."""
 
 import pytest
 import sandbox
@@ -6,8 +6,8 @@ import units
 
 from cluster_cli.base.outcome import Outcome
 from cluster_cli.contract.site_reports import REPORTS, Reports
-from cluster_cli.services.sites.status import described, problems_of_following, problems_of_writes
-from cluster_cli.topology.site_pairs import pairs
+from cluster_cli.services.sites.status import described, max_lag, problems_of_following, problems_of_writes
+from cluster_cli.topology.site_pairs import all_pairs
 
 SOURCES = """mariadb --no-defaults --skip-ssl -E -e 'SHOW ALL SLAVES STATUS' ||
     mysql --no-defaults -E -e 'SHOW REPLICA STATUS' """
@@ -33,8 +33,8 @@ def rows(pytestconfig, observed_on):
 
     topology = pytestconfig.cluster_workspace.topology
     return {
-        name: described(Reports.of(pair, {node: report(node, name) for node in pair.nodes}))
-        for name, pair in pairs(topology).items()
+        pair: described(Reports.of(pair, {node: report(node, pair.first) for node in pair.nodes}))
+        for pair in all_pairs(topology)
         if all("reports" in observed_on(node) for node in pair.nodes)
     }
 
@@ -44,15 +44,19 @@ def test_service_runs_and_starts_at_boot(observed):
 
 
 def test_only_the_active_site_takes_writes(rows, fences):
-    for name, row in rows.items():
-        for problem in problems_of_writes(name, row, fenced=row["active"] in fences):
+    for pair, row in rows.items():
+        for problem in problems_of_writes(pair.first, row, fenced=row["active"] in fences):
             pytest.fail(f"{problem.text}. Next: {problem.command}", pytrace=False)
 
 
-def test_the_other_site_follows(rows, databases):
-    for row in rows.values():
-        for problem in problems_of_following(row, databases[row["passive"]].max_lag / 1000):
-            pytest.fail(f"{problem.text}. Next: {problem.command}", pytrace=False)
+def test_the_other_site_follows(rows, pytestconfig, record_property):
+    """Copying a large share takes longer than a run, so a copy in progress is only reported as a note."""
+    for pair, row in rows.items():
+        limit = max_lag(pytestconfig.cluster_workspace.topology, pair, row["passive"])
+        for problem in problems_of_following(row, limit):
+            if not (pair.is_share and row["receiver"]):
+                pytest.fail(f"{problem.text}. Next: {problem.command}", pytrace=False)
+            record_property("note", problem.text)
 
 
 def test_server_starts_read_only(node, observed):
@@ -71,5 +75,7 @@ def test_password_is_readable_by_root_only(observed):
     assert observed["secret"].stdout.strip() == "600:root"
 
 
-def test_service_is_sandboxed(observed):
-    sandbox.is_limited(observed["sandbox"], 2.4)
+def test_service_is_sandboxed(node, observed):
+    """To copy the files of a share, the service must mount it, and act for all owners."""
+    members = {each["name"] for pair in node.vars["sites_shares"] for each in pair["nodes"] if each["site"]}
+    sandbox.is_limited(observed["sandbox"], 4.5 if node.name in members else 2.4)

@@ -137,9 +137,18 @@ def variables(folder: Path) -> dict[str, Any]:
 
 def test_packages_agree_with_the_roles() -> None:
     """Role base installs the packages that services declare, so those must match each role's own list."""
-    seen = {(role.name, role.variables.get(f"{role.name}_engine", ""), fixed_packages(role)) for role in roles()}
+    seen = {(role.name, variant(role), fixed_packages(role)) for role in roles()}
     assert {name for name, _, declared in seen if declared} > {"galera", "web", "haproxy", "logs"}
     assert [row for row in seen if row[2] and row[2] != packages(row[0], row[1])] == []
+
+
+def variant(role: Role) -> str:
+    """Return the key of a role's packages, if it has several lists of them."""
+    if role.name == "sites":
+        members = (each for pair in role.variables["sites_shares"] for each in pair["nodes"] if each["site"])
+        has_files = role.variables["sites_node"] in (each["name"] for each in members)
+        return "with_files" if has_files else "without_files"
+    return str(role.variables.get(f"{role.name}_engine", ""))
 
 
 def fixed_packages(role: Role) -> tuple[str, ...]:

@@ -10,7 +10,7 @@ from dataclasses import dataclass, field, replace
 import pymysql
 import pytest
 
-from cluster_node.sites import controller, follower, store
+from cluster_node.sites import base_controller, controller, follower, store
 from cluster_node.sites.controller import Controller
 from cluster_node.sites.peers import FRESH_SECONDS, Answer
 from cluster_node.sites.record import Record
@@ -88,13 +88,13 @@ class World:
         monkeypatch.setattr(controller, "Server", lambda **_: self.node)
         monkeypatch.setattr(controller, "write_permit", lambda *_: None)
         monkeypatch.setattr(Pair, "copy_source", lambda *_: self)
-        for module in (controller, follower):
+        for module in (base_controller, controller, follower):
             monkeypatch.setattr(module, "clock", lambda: self.now)
 
     def new_controller(self, name):
         addresses = {node: node for node in self.sites}
         return Controller(
-            Pair("east", "west", "", "", name, addresses, self.sites, self.lease, 10, 1, 1, "", {}),
+            Pair("east", "west", name, addresses, self.sites, self.lease, {}, "", "", 10, 1, 1, ""),
             self.nodes[name],
         )
 

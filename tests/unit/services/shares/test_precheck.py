@@ -32,4 +32,10 @@ def test_files_at_a_mount_point_stop_the_run(tmp_path: Path) -> None:
 
 def test_other_nodes_have_nothing_to_check() -> None:
     assert PRECHECK.request(TOPOLOGY, "fs2")[1] == ["{}"]
-    PRECHECK.check(TOPOLOGY, {"fs2": {"problems": [], "leftovers": []}}, {})
+    PRECHECK.check(TOPOLOGY, {"fs2": {"problems": [], "leftovers": [], "writers": {}}}, {})
+
+
+def test_a_copy_of_a_removed_site_is_refused() -> None:
+    name = next(iter(TOPOLOGY.shares))
+    with pytest.raises(ClusterError, match=f"share {name} is only a copy of gone"):
+        PRECHECK.check(TOPOLOGY, {"fs2": {"problems": [], "writers": {name: "gone"}}}, {})
