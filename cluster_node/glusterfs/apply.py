@@ -1,17 +1,19 @@
 """Apply the settings to the volumes of the pool. One node does this for the whole pool."""
 
 import time
+from contextlib import suppress
 
 from cluster_node.base.errors import RefusedError
-from cluster_node.glusterfs.changes import REPLACE, Change, changes
+from cluster_node.base.waiting import wait_for
+from cluster_node.glusterfs.changes import PROBE, REPLACE, Change, changes
 from cluster_node.glusterfs.command import gluster
 from cluster_node.glusterfs.copies import incomplete
-from cluster_node.glusterfs.pool import members
+from cluster_node.glusterfs.pool import connected, members
 from cluster_node.glusterfs.settings import Settings
 from cluster_node.glusterfs.volumes import volumes
 
 ROUNDS = 20  # limit of rounds of changes; a new share needs three rounds
-HEAL_SECONDS = 120
+HEAL_SECONDS, JOIN_SECONDS = 120, 30
 EXISTS, USED = "already exists", "already part of a volume"
 
 
@@ -51,7 +53,22 @@ def make(change: Change) -> str:
             return str(error)
         raise RefusedError(f"cannot {text}: {error}{hint(str(error))}") from error
     print(text)
+    if words[1] == PROBE:
+        wait_until_joined(words[2])
     return ""
+
+
+def wait_until_joined(address: str) -> None:
+    """Wait until a new member of the pool is connected to the same members as this node, and has its volumes.
+
+    A command that runs earlier can hang, and block the volume until GlusterFS restarts.
+    """
+
+    def has_joined() -> bool:
+        return connected() <= connected(address) and volumes().keys() <= volumes(address).keys()
+
+    with suppress(RefusedError):  # the next command says what is wrong
+        wait_for(has_joined, JOIN_SECONDS, "", 0.1)
 
 
 def hint(error: str) -> str:

@@ -7,14 +7,14 @@ from cluster_node.glusterfs.settings import Settings, Share
 from cluster_node.glusterfs.volumes import Volume
 
 Change = tuple[str, tuple[str, ...]]  # a description, and the words of the command
-REPLACE = "replace-brick"
+PROBE, REPLACE = "probe", "replace-brick"
 
 
 def changes(settings: Settings, pool: Collection[str], volumes: Mapping[str, Volume]) -> Iterator[Change]:
     """Yield the changes that are possible now. Making them can enable more. `pool` has the members' addresses."""
     for address in settings.peers:
         if address not in pool:
-            yield f"add {address} to the pool", ("peer", "probe", address)
+            yield f"add {address} to the pool", ("peer", PROBE, address)
     for share in settings.shares:
         if volume := volumes.get(share.name):
             yield from volume_changes(share, volume)

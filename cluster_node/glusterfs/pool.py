@@ -5,6 +5,7 @@ import socket
 
 from cluster_node.base.commands import output
 from cluster_node.base.files import write_atomically
+from cluster_node.glusterfs.command import query
 from cluster_node.glusterfs.settings import Settings
 
 FOLDER = "/var/lib/glusterd"
@@ -22,6 +23,17 @@ def members(other: str = "") -> dict[str, str]:
     text = output("gluster", "--mode=script", *host, "pool", "list", seconds=ANSWER_SECONDS)
     rows = [line.split() for line in text.splitlines()[1:]]  # without the header
     return {other if row[1] == "localhost" else resolved(row[1]): row[0] for row in rows if len(row) > 2}
+
+
+def connected(other: str = "") -> set[str]:
+    """Return the IDs of the members with which a node has completed its handshake, and the node's own ID.
+
+    `other` is the address of the node to ask. By default, this node is asked.
+    """
+    host = [f"--remote-host={other}"] if other else []
+    peers = query(*host, "pool", "list").iter("peer")
+    ready = (row for row in peers if row.findtext("connected") == "1")
+    return {row.findtext("uuid", "") for row in ready if row.findtext("state", str(MEMBER)) == str(MEMBER)}
 
 
 def resolved(name: str) -> str:
