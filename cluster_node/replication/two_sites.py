@@ -32,9 +32,11 @@ def service_decides(server: Server) -> bool:
 
     A running database that is getting its second site keeps working until that service is installed.
     """
-    if not read_settings().site:
+    if not (site := read_settings().site):
         return False
-    return os.path.exists(SERVICE_SETTINGS) or bool(last_writer(server)) or not server.rows(ANY_TABLE)
+    pairs = read_json(SERVICE_SETTINGS)["pairs"] if os.path.exists(SERVICE_SETTINGS) else ()
+    is_installed = any(site in (pair["name"], pair["second"]) for pair in pairs)
+    return is_installed or bool(last_writer(server)) or not server.rows(ANY_TABLE)
 
 
 def follows_other_site(server: Server) -> bool:
@@ -43,7 +45,8 @@ def follows_other_site(server: Server) -> bool:
     if not site or not (writer := last_writer(server)):
         return False
     reports = (read_json(str(path)) for path in Path(RUN).glob("*.json"))
-    return writer != site or any(each["state"] and each["record"]["active"] != site for each in reports)
+    own = (each for each in reports if each["state"] and each["state"]["site"] == site)
+    return writer != site or any(each["record"]["active"] != site for each in own)
 
 
 def step_down(server: Server) -> None:

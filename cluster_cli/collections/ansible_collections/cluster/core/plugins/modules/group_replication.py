@@ -1,6 +1,7 @@
 #!/usr/bin/python
 """Inspect one node of a MySQL group, and let it start or join its group."""
 
+import json
 import os
 import shutil
 import tempfile
@@ -144,7 +145,12 @@ class Node:
         """
         if not self.params["site"]:
             return False
-        return os.path.exists(SITE_SETTINGS) or self.has_site_history() or not self.server.query(ANY_TABLE)
+        pairs = []
+        if os.path.exists(SITE_SETTINGS):
+            with open(SITE_SETTINGS, encoding="utf-8") as file:
+                pairs = json.load(file)["pairs"]
+        is_installed = any(self.params["site"] in (pair["name"], pair["second"]) for pair in pairs)
+        return is_installed or self.has_site_history() or not self.server.query(ANY_TABLE)
 
     def ensure_running(self):
         """Start the server if it does not run. Restart it if its configuration changed and it is in no group."""
