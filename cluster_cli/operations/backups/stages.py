@@ -334,6 +334,14 @@ def start_full_backups(live: Live) -> None:
     )
 
 
+def wait_for_full_backups(live: Live, seconds: int) -> None:
+    """Wait until the backups of `start_full_backups` have ended, for at most `seconds` on each backup node."""
+    running = f"systemctl list-jobs --no-legend cluster-backup@full:{live.name}.service | grep -q ."
+    for host in backup_nodes(live.workspace, live.name):
+        live.tell(host.name, "makes a full backup")
+        live.run(host.name, f"timeout {seconds} sh -c 'while {running}; do sleep 0.5; done'", seconds=seconds + 10)
+
+
 def return_data(job: Job) -> None:
     """Put each node's previous data back."""
     live = job.live

@@ -6,15 +6,19 @@ from dataclasses import replace
 from cluster_cli.contract.site_reports import Reports
 from cluster_cli.databases.live import Live
 from cluster_cli.databases.operation import progress_reporter, role_applier
+from cluster_cli.operations.backups.stages import wait_for_full_backups
 from cluster_cli.operations.sites import copy, promote
 from cluster_cli.operations.sites.nodes import is_open, read_reports, wait_until
 from cluster_cli.render.workspace import Workspace
 from cluster_cli.runs.run import Run
+from cluster_cli.topology.database_copies import backed_up
 from cluster_cli.topology.site_pairs import pairs
 from cluster_node.sites.state import NodeState, is_same_line
 
 STAGE = "site-copy"
 SETTLE_SECONDS = 20.0
+# A Galera node serves no reads near the end of its backup. A short backup would end while the node is verified.
+BACKUP_SECONDS = 60
 TABLES = """SELECT COUNT(*) FROM information_schema.tables
     WHERE table_schema NOT IN ('information_schema', 'mysql', 'performance_schema', 'sys')"""
 
@@ -36,6 +40,8 @@ def fill_empty_sites(run: Run, reachable: Collection[str]) -> None:
             with run.stage(STAGE, f"Copy the data to {live.name}"):
                 copy.copy_site(with_progress(run, live), reports)
                 copy.wait_until_following(with_progress(run, live), reports)
+                if live.name in backed_up(run.workspace.topology):
+                    wait_for_full_backups(with_progress(run, live), BACKUP_SECONDS)
 
 
 def is_empty(live: Live, own: NodeState) -> bool:
