@@ -23,6 +23,7 @@ from cluster_node.base.locks import held
 from cluster_node.base.site_permit import RUN
 from cluster_node.mariadb.receive import prepare, receive
 from cluster_node.mysql import positions
+from cluster_node.sites.group_id import keep_id_of
 from cluster_node.sites.settings import read_pair
 from cluster_node.sites.store import COPY_NOTE
 
@@ -106,6 +107,8 @@ def begin(name: str) -> None:
     pair, engine = read_pair(name), engine_of(name)
     with held(LOCK):
         position = Path(engine.data, POSITION).read_text(encoding="utf-8")
+        if pair.mode == "galera":
+            keep_id_of(position)
         engine.start_as_first("0", str(pair.domain))
         # In the copy, gtid_slave_pos dates from when the copy's source last replicated, so set it to the copy's
         # position. The other members inherit the new value.

@@ -5,6 +5,7 @@ from cluster_node.base.mysql import Server
 from cluster_node.mariadb import gtid
 from cluster_node.sites.engines.engine import Membership
 from cluster_node.sites.engines.mariadb import MariaDB
+from cluster_node.sites.group_id import keep_id_of
 from cluster_node.sites.state import NodeState
 
 STATUS = """SHOW GLOBAL STATUS WHERE Variable_name IN ('wsrep_cluster_status', 'wsrep_local_state', 'wsrep_ready',
@@ -29,7 +30,12 @@ class Galera(MariaDB):
         server.execute("SET STATEMENT wsrep_sync_wait = 1 FOR SELECT 1")
 
     def prepare(self, server: Server, own: NodeState) -> None:
-        """Set the GTID domain again. After a crash of all nodes, Galera uses 0 but reports the configured one."""
+        """Keep the id of the GTIDs, and set their domain again.
+
+        After a crash of all nodes, Galera uses domain 0, but reports the configured one.
+        """
+        if own.position:
+            keep_id_of(own.position)
         if not own.writable:
             server.execute("SET GLOBAL wsrep_gtid_domain_id = %s", self.pair.domain)
 

@@ -38,7 +38,7 @@ class MariaDB(Engine):
         """See the base class. The local transactions of the source have other domains, and are left out.
 
         The server gets a random id first. MariaDB silently skips changes that have its own id, and the other
-        site may write with the id of this node: a Galera group keeps the id found in its initial data.
+        site may write with the id of this node: with Galera, all nodes of both sites have the same one.
         """
         if gtid.in_domain(server.value("SELECT @@gtid_slave_pos"), self.pair.domain) != after:
             server.execute("SET GLOBAL gtid_slave_pos = %s", after)

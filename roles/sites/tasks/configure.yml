@@ -7,6 +7,13 @@
     state: directory
     mode: '0700'
 
+- name: Create the directory for the server ID of Galera
+  ansible.builtin.file:
+    path: "{{ __sites_galera_folder }}"
+    state: directory
+    mode: '0755'
+  when: __sites_has_galera
+
 - name: Write the settings and the unit, and install the program
   cluster.core.managed_files:
     files: "{{ __sites_files + lookup('cluster.core.program', 'sites.main', path=__sites_program) }}"

@@ -28,4 +28,4 @@
     files:
       - path: /etc/mysql/mariadb.conf.d/93-site.cnf
         content: "{{ lookup('cluster.core.template', 'site.cnf.j2') }}"
-  when: sites_pairs | selectattr('secret') | selectattr('mode', 'eq', 'galera') | list | length > 0
+  when: __sites_has_galera

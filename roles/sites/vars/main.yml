@@ -6,6 +6,8 @@ __sites_packages:
   without_files: [python3-pymysql]
   with_files: [python3-pymysql, rsync, socat]
 __sites_home: /var/lib/cluster-sites
+__sites_galera_folder: /var/lib/cluster-sites-galera # see cluster_node/sites/group_id.py
+__sites_has_galera: "{{ sites_pairs | selectattr('secret') | selectattr('mode', 'eq', 'galera') | list | length > 0 }}"
 __sites_settings: /etc/cluster/sites.json
 __sites_program: /usr/local/lib/cluster/sites
 __sites_unit: /etc/systemd/system/cluster-sites.service
