@@ -40,9 +40,9 @@ def run(lab, *words):
     return done
 
 
-def apply(lab, text):
+def apply(lab, text, *options):
     (lab.folder / "topology.yml").write_text(text)
-    done = cluster("up", lab.folder, "--yes", timeout=1200)
+    done = cluster("up", lab.folder, "--yes", *options, timeout=1200)
     assert done.code == 0, done
 
 
@@ -65,6 +65,9 @@ def test_running_databases_get_second_sites_and_move_alone_or_together(lab):
 
 
 def test_the_second_sites_can_be_removed(lab):
+    apply(lab, TOPOLOGY, "--no-verify")
+    for node in ("west1", "west2", "east3", "east4"):
+        lab.on(node, "systemctl disable --now mariadb cluster-doorbell")
     apply(lab, TOPOLOGY)
     run(lab, "switchover", "shop")
     assert all(row["writable"] for row in lab.status()["databases"].values())

@@ -106,7 +106,7 @@ class Engine(ABC):
         """Correct the settings of a member. This is called in every check."""
 
     def release(self, server: Server) -> None:  # noqa: B027
-        """Undo `prepare`, because the database no longer has two sites."""
+        """Undo this service's settings, because the database no longer has two sites."""
 
     @abstractmethod
     def membership(self, server: Server, *, busy: bool) -> Membership | None:

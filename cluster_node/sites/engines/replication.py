@@ -52,6 +52,11 @@ class Replication(Engine):
             if allowed:
                 super().open_for_writes(server)
 
+    def release(self, server: Server) -> None:
+        """Let a former receiver acknowledge writes again, as its configuration says (see `start_receiving`)."""
+        if not self.receiver(server):
+            server.execute(f"SET GLOBAL {self.replica_prefix}_enabled = ON")
+
     def start_receiving(self, server: Server, source: str, after: str) -> None:
         """See the base class.
 
