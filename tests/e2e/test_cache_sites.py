@@ -40,7 +40,7 @@ caches:
     memory: 64m
     accounts: {{shop: {{}}}}
 """
-PAUSE = 0.2
+PAUSE, GAP_SECONDS = 0.2, 5
 
 
 @pytest.fixture(scope="module")
@@ -70,6 +70,7 @@ def test_a_switch_and_back_loses_nothing(cache):
             writers.go_on()
         print(f"switch to {to}: {len(writers.acknowledged)} acknowledged, longest gap {writers.gap:.2f} s")
         assert (cache.primary()[:4], writers.lost()) == (to, [])
+        assert writers.gap <= GAP_SECONDS
         settle(cache)
         assert up(cache.stack).json["changed"] == 0
 

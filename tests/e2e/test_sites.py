@@ -133,6 +133,8 @@ def test_replication_continues_when_its_receiver_or_its_source_dies(sites):
             sites.stack.settle(240)
     found = sites.verdict(ledger)
     assert found.good, found.summary
+    for to in ("west", "east"):  # a node that has crashed must still give its site's writes the same GTIDs
+        switch(sites, to, sites.run)
 
 
 @only_in_drills
@@ -219,17 +221,17 @@ def test_both_sites_have_backups_and_the_other_site_gets_restored_data(sites):
 
 @only_in_drills
 def test_following_costs_the_active_site_little(sites):
-    """Both sites share this machine, so the cost is measured as processor time per write at the active site."""
+    """Measure the processor time per write at the active site, which limits its throughput.
+
+    The other site only receives the changes meanwhile, because applying them would load the same processors.
+    """
     costs: dict[bool, list[float]] = {True: [], False: []}
-    with sites.ledger("east", pause=0.1) as ledger:
-        for follows in (True, False, False, True) * 2:
-            if follows:
-                sites.start_following()
-            else:
-                sites.stop_following()
-            began, rows = sites.processor_seconds("east"), ledger.acknowledged()
-            ledger.run(10)
-            costs[follows].append((sites.processor_seconds("east") - began) / (ledger.acknowledged() - rows))
+    with sites.without_applying() as receive, sites.ledger("east") as ledger:
+        for follows in (True, False, False, True) * 3:
+            receive(follows)
+            began, rows = sites.processor_seconds("east"), ledger.acknowledged
+            ledger.run(6)
+            costs[follows].append((sites.processor_seconds("east") - began) / (ledger.acknowledged - rows))
     print(*(f"followed: {key}, ms per write: {[round(1000 * each, 2) for each in costs[key]]}" for key in costs))
     print(f"cost of following: {sum(costs[True]) / sum(costs[False]) - 1:.1%} more processor time per write")
     assert sites.verdict(ledger).good

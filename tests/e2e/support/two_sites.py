@@ -3,10 +3,8 @@
 import os
 import random
 import re
-import signal
-import subprocess
 import time
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing, contextmanager
 from pathlib import Path
@@ -14,7 +12,7 @@ from pathlib import Path
 from cluster_node.drill.ledger import Ledger, Row, Verdict, connect, prepare, trusting, verdict
 
 from ..conftest import Stack
-from .command import Done, cluster, start, wait_for
+from .command import Done, cluster, interrupt, wait_for
 from .data_tier import DRILL, SEED, TABLES, WRITERS
 
 ROWS = 100 if DRILL else 20  # wait for this many rows to be sure that clients are writing
@@ -49,15 +47,7 @@ class TwoSites:
 
     def interrupted(self, chance: random.Random, seconds: float, *words: str) -> Done:
         """Kill a command at a random moment within `seconds`, and then run it again."""
-        process, moment = start(*words, "-C", self.stack.folder), chance.uniform(0.5, seconds)
-        try:
-            process.communicate(timeout=moment)
-            print(f"`{' '.join(words)}` ended before {moment:.1f} s")
-        except subprocess.TimeoutExpired:
-            os.killpg(process.pid, signal.SIGKILL)
-            lines = process.communicate()[1].splitlines()
-            last = lines[-1].strip() if lines else "its start"
-            print(f"`{' '.join(words)}` killed after {moment:.1f} s, at: {last}")
+        interrupt(chance.uniform(0.5, seconds), *words, "-C", self.stack.folder)
         return self.run(*words)
 
     def state(self) -> dict:  # type: ignore[type-arg]
@@ -94,14 +84,14 @@ class TwoSites:
         self.stack.settle(120)
 
     @contextmanager
-    def ledger(self, site: str, pause: float = 0) -> Iterator[Ledger]:
+    def ledger(self, site: str) -> Iterator[Ledger]:
         """Run clients that write to a new table through the load balancer of a site."""
         table, address = f"ledger_{next(TABLES)}", self.addresses[site]
         with closing(
             connect(address, self.port, "shop", self.password, "shop", trusting(self.authority), 30)
         ) as opened:
             prepare(opened, table)
-        pause = pause or (max(PAUSE, MYSQL_PAUSE) if self.engine == "mysql" else PAUSE)
+        pause = max(PAUSE, MYSQL_PAUSE) if self.engine == "mysql" else PAUSE
         account = (address, self.port, "shop", self.password, "shop", self.authority)
         with Ledger(*account, self.folder / table, WRITERS, SEED, table=table, pause=pause) as ledger:
             ledger.wait_for(ROWS, 60)
@@ -112,18 +102,29 @@ class TwoSites:
         self.settle()
         return verdict(ledger.records(), self.rows(ledger.table, *NAMES), ledger.ended)
 
-    def stop_following(self) -> None:
-        """Stop replication and cluster-sites.service at site `west`, so that it no longer contacts `east`."""
-        stop = "STOP REPLICA FOR CHANNEL 'site'" if self.engine == "mysql" else "STOP SLAVE 'site'"
+    @contextmanager
+    def without_applying(self) -> Iterator[Callable[[bool], None]]:
+        """Stop the replication to `west`. Yield a function that starts or stops only the receiving of changes."""
+        receiver = self.state()["receiver"]
+        words = "{} REPLICA {} FOR CHANNEL 'site'" if self.engine == "mysql" else "{} SLAVE 'site' {}"
+
+        def receive(is_on: bool) -> None:
+            self.sql(receiver, words.format("START", "IO_THREAD") if is_on else words.format("STOP", ""))
+            time.sleep(3)  # it first fetches what it has missed
+            senders = (
+                "SELECT 1 FROM information_schema.processlist WHERE command LIKE 'Binlog Dump%' AND host LIKE"
+            )
+            address = self.stack.workspace.inventory.host(receiver).address
+            assert not is_on or any(self.sql(node, f"{senders} '{address}:%'") for node in self.data_nodes["east"])
+
         for node in self.data_nodes["west"]:
             self.stack.peek.run(node, ["systemctl", "stop", "cluster-sites"])
-            self.sql(node, stop)
-
-    def start_following(self) -> None:
-        """Undo `stop_following`, and wait until the site has caught up."""
-        for node in self.data_nodes["west"]:
-            self.stack.peek.run(node, ["systemctl", "start", "cluster-sites"])
-        wait_for("west to catch up", lambda: 0 < (self.state()["delay_seconds"] or 0) < 5, 180, every=1)
+        try:
+            receive(False)
+            yield receive
+        finally:
+            for node in self.data_nodes["west"]:
+                self.stack.peek.run(node, ["systemctl", "start", "cluster-sites"])
 
     def processor_seconds(self, site: str) -> float:
         """Return the processor time that the database servers of a site have used."""
