@@ -20,16 +20,25 @@ def take_over(settings: Settings) -> None:
     why = f"no majority of the Sentinels reports that {old} is down"
     wait_for(lambda: has_lease_ended(settings), 2 * SILENT_SECONDS, why, PERIOD / 2)
     with preferred(settings, settings.address):
-        try:
-            start_failover(settings, old)
-        except RefusedError as error:
-            if "INPROG" not in str(error):  # a Sentinel has already begun by itself
-                raise
-        promoted(settings, {"": settings.address})
+        promote(settings, old)
     # The primary takes writes only if it has a replica, so point the other servers of this site at it now.
     # Sentinel would first wait for the replicas at the lost site.
     others = {address: address for address in settings.site if address != settings.address}
     on_all(others, lambda address: call(settings, address, "REPLICAOF", settings.address, settings.port))
+
+
+def promote(settings: Settings, old: str) -> None:
+    """Wait until this server is the primary. A Sentinel may begin or finish the failover before it is asked."""
+    refusal = None
+    try:
+        if server(settings, settings.address).follows:
+            start_failover(settings, old)
+    except RefusedError as error:
+        refusal = error
+    try:
+        promoted(settings, {"": settings.address})
+    except RefusedError as error:
+        raise (refusal or error) from None
 
 
 def has_lease_ended(settings: Settings) -> bool:

@@ -1,0 +1,27 @@
+"""A promotion races with the failover that the Sentinels begin by themselves."""
+
+from types import SimpleNamespace
+
+import pytest
+
+from cluster_node.base.errors import RefusedError
+from cluster_node.redis import site_promotion
+
+SETTINGS = SimpleNamespace(address="10.0.0.3")
+
+
+def refuse(reason):
+    def step(*_):
+        raise RefusedError(reason)
+
+    return step
+
+
+def test_a_refusal_counts_only_if_the_server_does_not_become_the_primary(monkeypatch):
+    monkeypatch.setattr(site_promotion, "server", lambda *_: SimpleNamespace(follows="10.0.0.1"))
+    monkeypatch.setattr(site_promotion, "start_failover", refuse("NOGOODSLAVE"))
+    monkeypatch.setattr(site_promotion, "promoted", lambda *_: SETTINGS.address)
+    site_promotion.promote(SETTINGS, "10.0.0.1")
+    monkeypatch.setattr(site_promotion, "promoted", refuse("not in time"))
+    with pytest.raises(RefusedError, match="NOGOODSLAVE"):
+        site_promotion.promote(SETTINGS, "10.0.0.1")
