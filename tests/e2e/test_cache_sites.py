@@ -64,15 +64,17 @@ def settle(cache):
 
 
 def test_a_switch_and_back_loses_nothing(cache):
+    gaps = []
     for to in ("west", "east"):
         with Writers(ADDRESSES["east"], PORT, cache.login, 0, PAUSE) as writers:
             run(cache, "site", "switch", to)
             writers.go_on()
         print(f"switch to {to}: {len(writers.acknowledged)} acknowledged, longest gap {writers.gap:.2f} s")
         assert (cache.primary()[:4], writers.lost()) == (to, [])
-        assert writers.gap <= GAP_SECONDS
+        gaps.append(writers.gap)
         settle(cache)
         assert up(cache.stack).json["changed"] == 0
+    assert max(gaps) <= GAP_SECONDS
 
 
 def test_a_failover_stays_within_its_site(cache):

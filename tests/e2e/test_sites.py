@@ -9,6 +9,7 @@ import random
 import shutil
 import subprocess
 import time
+from collections import Counter
 from collections.abc import Iterator
 from datetime import UTC, datetime
 
@@ -221,17 +222,21 @@ def test_both_sites_have_backups_and_the_other_site_gets_restored_data(sites):
 
 @only_in_drills
 def test_following_costs_the_active_site_little(sites):
-    """Measure the processor time per write at the active site, which limits its throughput.
+    """Measure the processor time per write at the active site. That of the primary limits the throughput.
 
     The other site only receives the changes meanwhile, because applying them would load the same processors.
     """
-    costs: dict[bool, list[float]] = {True: [], False: []}
+    primary = sites.stack.status()["databases"]["main"]["primary"]
+    seconds, rows = {True: Counter(), False: Counter()}, Counter()
     with sites.without_applying() as receive, sites.ledger("east") as ledger:
         for follows in (True, False, False, True) * 3:
             receive(follows)
-            began, rows = sites.processor_seconds("east"), ledger.acknowledged
+            seconds[follows].subtract(sites.processor_seconds("east"))
+            rows[follows] -= ledger.acknowledged
             ledger.run(6)
-            costs[follows].append((sites.processor_seconds("east") - began) / (ledger.acknowledged - rows))
-    print(*(f"followed: {key}, ms per write: {[round(1000 * each, 2) for each in costs[key]]}" for key in costs))
-    print(f"cost of following: {sum(costs[True]) / sum(costs[False]) - 1:.1%} more processor time per write")
+            seconds[follows].update(sites.processor_seconds("east"))
+            rows[follows] += ledger.acknowledged
+    for name, nodes in {"the primary": [primary], "all servers": sites.data_nodes["east"]}.items():
+        followed, alone = (sum(seconds[key][node] for node in nodes) / rows[key] for key in (True, False))
+        print(f"cost of following on {name}: {followed / alone - 1:+.1%} of {1000 * alone:.2f} ms per write")
     assert sites.verdict(ledger).good

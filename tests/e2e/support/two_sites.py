@@ -126,13 +126,11 @@ class TwoSites:
             for node in self.data_nodes["west"]:
                 self.stack.peek.run(node, ["systemctl", "start", "cluster-sites"])
 
-    def processor_seconds(self, site: str) -> float:
-        """Return the processor time that the database servers of a site have used."""
+    def processor_seconds(self, site: str) -> dict[str, float]:
+        """Return the processor time that each database server of a site has used."""
         words = ["sh", "-c", "cut -d ' ' -f 14,15 /proc/$(pgrep -ox 'mariadbd|mysqld')/stat"]
-        ticks = (
-            each for node in self.data_nodes[site] for each in self.stack.peek.run(node, words).stdout.split()
-        )
-        return sum(map(int, ticks)) / os.sysconf("SC_CLK_TCK")
+        ticks = {node: self.stack.peek.run(node, words).stdout.split() for node in self.data_nodes[site]}
+        return {node: sum(map(int, each)) / os.sysconf("SC_CLK_TCK") for node, each in ticks.items()}
 
     def kill(self, site: str) -> None:
         """Cut the power of all nodes of a site."""
