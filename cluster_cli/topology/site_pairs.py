@@ -7,7 +7,7 @@ from cluster_cli.topology.cache import cached_per_topology
 from cluster_cli.topology.databases import Database, SecondSite
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.problems import FieldPath
-from cluster_cli.topology.shares import ShareSite
+from cluster_cli.topology.shares import Share, ShareSite
 
 SITE_PORT = 9203  # port on which the nodes of both sites and the witness exchange their state (mutual TLS)
 SHARED_FIELDS = ("engine", "mode", "ports", "schemas", "accounts")  # these cannot differ between the sites
@@ -58,25 +58,30 @@ class Pair:
 
 @cached_per_topology
 def pairs(topology: Topology) -> Mapping[str, Pair]:
-    """Return the pairs of databases by name. Invalid entries are left out; validation reports them."""
-    found: dict[str, Pair] = {}
-    for name, second in topology.databases.items():
-        settings = second.second_site
-        if settings and (first := topology.databases.get(settings.of)) and not first.second_site:
-            found.setdefault(settings.of, Pair(settings.of, name, settings, (*first.nodes, *second.nodes)))
-    return found
+    """Return the pairs of databases by name."""
+    return pairs_among(topology.databases, "database")
 
 
 @cached_per_topology
 def share_pairs(topology: Topology) -> Mapping[str, Pair]:
-    """Return the pairs of shares by name. Entries that cannot form a pair are left out."""
+    """Return the pairs of shares by name."""
+    return pairs_among(topology.shares, "share")
+
+
+def pairs_among(entries: Mapping[str, Database | Share], kind: str) -> Mapping[str, Pair]:
+    """Return the pairs in one section. Entries that cannot form a pair are left out; validation reports them."""
     found: dict[str, Pair] = {}
-    for name, second in topology.shares.items():
+    for name, second in entries.items():
         settings = second.second_site
-        if settings and (first := topology.shares.get(settings.of)) and not first.second_site:
-            members = (*first.members, *second.members)
-            found.setdefault(settings.of, Pair(settings.of, name, settings, members, "share"))
+        if settings and (first := entries.get(settings.of)) and not first.second_site:
+            nodes = (*data_nodes(first), *data_nodes(second))
+            found.setdefault(settings.of, Pair(settings.of, name, settings, nodes, kind))
     return found
+
+
+def data_nodes(site: Database | Share) -> tuple[str, ...]:
+    """Return the data nodes of a site. Those of a share include its arbiter."""
+    return site.members if isinstance(site, Share) else site.nodes
 
 
 def all_pairs(topology: Topology) -> tuple[Pair, ...]:
@@ -85,8 +90,8 @@ def all_pairs(topology: Topology) -> tuple[Pair, ...]:
 
 
 def site_nodes(topology: Topology, pair: Pair, site: str) -> tuple[str, ...]:
-    """Return the data nodes of one site of a pair. Those of a share include its arbiter."""
-    return topology.shares[site].members if pair.is_share else topology.databases[site].nodes
+    """Return the data nodes of one site of a pair."""
+    return data_nodes(topology.shares[site] if pair.is_share else topology.databases[site])
 
 
 def share_site(topology: Topology, pair: Pair) -> ShareSite:
