@@ -32,7 +32,7 @@ def flag(share: str) -> Path:
 
 
 def is_guarded(share: str) -> bool:
-    """Return whether the volume is read-only by default. Otherwise, the flag has no effect."""
+    """Return whether the volume is read-only by default. The flag has an effect only on such a volume."""
     try:
         return f"{READ_ONLY}=on" in Path(f"{FOLDER}/vols/{share}/info").read_text(encoding="utf-8").splitlines()
     except FileNotFoundError:

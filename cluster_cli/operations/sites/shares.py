@@ -60,7 +60,7 @@ def carry_out(live: LiveShare, plan: Plan) -> None:
 
 
 def freshly_copied(live: LiveShare, reports: Reports) -> Reports:
-    """Copy the files until a copy is quick. Little is then left for the final copy, during which writes pause."""
+    """Repeat the copy until it takes little time. Writes pause during the final copy, so it must be short."""
     for _ in range(ROUNDS):
         receiver, before = reports.receiver(live.name), mark_of(reports.states, live.name)
         if receiver is None:

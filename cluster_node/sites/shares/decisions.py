@@ -46,7 +46,7 @@ def mark_after_copy(source: Mark, record: Record, began: float, *, saving: bool 
 
 
 def has_last_writes(own: Mark | None, other: Mark | None, record: Record) -> bool:
-    """Return whether the site to which the writes move has all files. The other site must be closed."""
+    """Return whether the new active site has all files. Call this only after the other site is read-only."""
     if own is None:
         return False
     other_never_wrote = other is None or other.site == record.active
