@@ -90,4 +90,4 @@ def call(*words: str | Path, stdin: str = "") -> None:
     env = {**os.environ, "PATH": f"{os.environ['PATH']}:/usr/sbin:/sbin"}
     argv = [str(word) for word in words]
     done = subprocess.run(argv, capture_output=True, text=True, env=env, input=stdin, check=False)
-    assert done.returncode == 0, f"{words[0]}: {done.stderr[-2000:]}"
+    assert done.returncode == 0, f"{words[0]} failed: {done.stderr[-2000:]}"

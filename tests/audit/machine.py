@@ -90,12 +90,19 @@ class Machine:
         before = self.ssh("cat /proc/sys/kernel/random/boot_id")
         self.ssh("systemctl reboot", check=False)
         wait_for(
-            "a new boot", lambda: before != self.ssh("cat /proc/sys/kernel/random/boot_id", check=False) != "", 300
+            "the machine to reboot",
+            lambda: before != self.ssh("cat /proc/sys/kernel/random/boot_id", check=False) != "",
+            300,
         )
 
     def wait_up(self) -> float:
         """Wait until sshd answers at the management address, and return the seconds waited."""
-        return wait_for("SSH", lambda: self.greets("10.89.134.31"), BOOT_SECONDS, every=0.5)
+        return wait_for(
+            "sshd to answer at the management address",
+            lambda: self.greets("10.89.134.31"),
+            BOOT_SECONDS,
+            every=0.5,
+        )
 
     def cable(self, number: int, plugged: bool) -> None:
         """Connect or disconnect cable 0, 1 or 2."""

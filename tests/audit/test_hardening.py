@@ -77,8 +77,12 @@ def test_ssh_audit_finds_no_failure(stack: Stack) -> None:
         warnings = [(name, note["warn"]) for name, note in notes if "warn" in note]
         print(f"ssh-audit, {host.name}: exit {done.returncode}, {len(failures)} failures, warnings: {warnings}")
         assert failures == []
-        assert done.returncode in (0, 2), "1 is no connection, 3 a failure"
-        assert report["kex"][0]["algorithm"].startswith(("mlkem", "sntrup")), "post-quantum comes first"
+        assert done.returncode in (0, 2), (
+            "ssh-audit could not connect (exit code 1) or found a failure (exit code 3)"
+        )
+        assert report["kex"][0]["algorithm"].startswith(("mlkem", "sntrup")), (
+            "the first key exchange algorithm that sshd offers is not post-quantum"
+        )
         assert {row["algorithm"] for row in report["key"]} == KEY_AND_CERTIFICATE
 
 

@@ -25,7 +25,7 @@ mkdir -p /etc/cluster /var/lib/cluster
 def machine(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Machine]:
     """Run a machine with an account that may use sudo."""
     if lacks := missing():
-        assert os.environ.get("CI") != "true", f"this needs {lacks}"
+        assert os.environ.get("CI") != "true", f"the test machine cannot start without {lacks}"
         pytest.skip(f"this needs {lacks}")
     found = Machine(image(), tmp_path_factory.mktemp("kernel"), "cluster-kernel")
     found.plug()
@@ -49,7 +49,9 @@ def test_the_rules_load(machine: Machine) -> None:
     loaded = machine.ssh("auditctl -l").splitlines()
     written = [line for line in RULES.read_text().splitlines() if line.startswith(("-a", "-w"))]
     assert len(loaded) == len(written), loaded
-    assert "No change" in machine.ssh("augenrules --load 2>&1"), "a second time there is nothing to do"
+    assert "No change" in machine.ssh("augenrules --load 2>&1"), (
+        "the second `augenrules --load` did not report that the rules are unchanged"
+    )
 
 
 def test_root_commands_are_recorded_with_the_login_name(machine: Machine) -> None:
@@ -58,7 +60,12 @@ def test_root_commands_are_recorded_with_the_login_name(machine: Machine) -> Non
         f"echo {base64.b64encode(machine.key.read_bytes()).decode()} | base64 -d > /root/key; chmod 600 /root/key"
     )
     machine.ssh(f"{as_person} sudo -n touch /etc/cluster/by-person")
-    wait_for("the record", lambda: "by-person" in recorded(machine, "people-as-root"), 30, every=1)
+    wait_for(
+        "the audit record of the command that was run with sudo",
+        lambda: "by-person" in recorded(machine, "people-as-root"),
+        30,
+        every=1,
+    )
     assert "auid=person" in recorded(machine, "people-as-root")
     assert "by-person" in recorded(machine, "cluster")
 
@@ -75,4 +82,9 @@ def test_root_commands_are_recorded_with_the_login_name(machine: Machine) -> Non
 )
 def test_a_change_is_recorded(machine: Machine, key: str, command: str) -> None:
     machine.ssh(command)
-    wait_for(f"a record of {key}", lambda: recorded(machine, key).count("type=SYSCALL") > 0, 30, every=1)
+    wait_for(
+        f"an audit record with the key {key}",
+        lambda: recorded(machine, key).count("type=SYSCALL") > 0,
+        30,
+        every=1,
+    )

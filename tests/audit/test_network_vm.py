@@ -48,7 +48,7 @@ LINKS = "ip -brief -4 address | awk '{print $1, $3}' | sort; md5sum /etc/systemd
 def machine(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Machine]:
     """Run a newly installed machine, on which ifupdown manages the first interface."""
     if lacks := missing():
-        assert os.environ.get("CI") != "true", f"this needs {lacks}"
+        assert os.environ.get("CI") != "true", f"the test machine cannot start without {lacks}"
         pytest.skip(f"this needs {lacks}")
     found = Machine(image(), tmp_path_factory.mktemp("machine"))
     found.plug()
@@ -104,13 +104,21 @@ def test_a_second_run_changes_nothing(machine: Machine) -> None:
 def test_a_bond_survives_the_loss_of_either_cable(machine: Machine) -> None:
     for number in (1, 2):
         machine.cable(number, plugged=False)
-        took = wait_for("the other cable to carry on", lambda: machine.greets("10.89.124.31"), 30)
+        took = wait_for(
+            "SSH to answer over the bond's remaining cable", lambda: machine.greets("10.89.124.31"), 30
+        )
         state = machine.ssh("cat /sys/class/net/bond0/bonding/active_slave")
         print(f"cable {number} pulled: SSH over the bond answers after {took:.2f} s, by {state}")
         assert state == {1: "enp0s6", 2: "enp0s5"}[number]
         machine.cable(number, plugged=True)
-        wait_for("both cables", lambda: machine.ssh("cat /sys/class/net/bond0/bonding/mii_status") == "up", 30)
-        wait_for("the cable", lambda: "0" not in machine.ssh("cat /sys/class/net/enp0s[56]/carrier"), 30)
+        wait_for(
+            "the bond to be up", lambda: machine.ssh("cat /sys/class/net/bond0/bonding/mii_status") == "up", 30
+        )
+        wait_for(
+            "both interfaces of the bond to have a carrier",
+            lambda: "0" not in machine.ssh("cat /sys/class/net/enp0s[56]/carrier"),
+            30,
+        )
 
 
 def test_a_vlan_carries_its_own_traffic_and_no_other(machine: Machine) -> None:
@@ -151,7 +159,12 @@ def test_an_unconfirmed_change_is_rolled_back_after_a_power_loss(machine: Machin
         os.killpg(running.pid, 9)
         running.wait()
     machine.power_on()
-    wait_for("the old interfaces", lambda: machine.ssh(LINKS, check=False) == before, 60, every=1)
+    wait_for(
+        "the previous network configuration to be restored",
+        lambda: machine.ssh(LINKS, check=False) == before,
+        60,
+        every=1,
+    )
     done = up(machine, describe(machine))
     assert done.code == 0, done
     assert done.json["changed"] == 0
@@ -173,7 +186,12 @@ def test_the_audit_rules_load_in_the_kernel(machine: Machine) -> None:
 def test_the_configuration_survives_a_reboot(machine: Machine) -> None:
     before, rules = machine.ssh(LINKS), machine.ssh("auditctl -l")
     machine.reboot()
-    wait_for("the interfaces", lambda: machine.ssh(LINKS, check=False) == before, 60, every=1)
+    wait_for(
+        "the interfaces to be as they were before the reboot",
+        lambda: machine.ssh(LINKS, check=False) == before,
+        60,
+        every=1,
+    )
     assert machine.greets("10.89.124.31", source=ROUTED, seconds=10)
     assert machine.ssh("auditctl -l") == rules
     verified = machine.cluster("verify", machine.folder, "--role", "network", "-o", "json")

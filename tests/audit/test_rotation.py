@@ -103,7 +103,12 @@ def test_a_rotation_refuses_no_client(stack: Stack) -> None:
 def test_a_killed_rotation_is_unchanged_by_up_and_can_be_resumed(stack: Stack) -> None:
     before = secret(stack, "ntp_key")
     running = start("secrets", "rotate", "ntp_key", "-C", str(stack.folder))
-    wait_for("the second step", lambda: secret(stack, "ntp_key").step == "use", PATIENCE, every=0.5)
+    wait_for(
+        "the rotation of ntp_key to reach the step `use`",
+        lambda: secret(stack, "ntp_key").step == "use",
+        PATIENCE,
+        every=0.5,
+    )
     os.killpg(running.pid, signal.SIGKILL)
     running.communicate(timeout=30)
     there = secret(stack, "ntp_key")

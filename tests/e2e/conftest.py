@@ -49,7 +49,7 @@ class Stack:
     def holder(self, address: str) -> str:
         """Return the node that holds a virtual IP."""
         holders = self.status()["virtual_ips"][address]["holders"]
-        assert len(holders) == 1, f"{address} is held by {holders}"
+        assert len(holders) == 1, f"{address} is not held by exactly one node: {holders}"
         return str(holders[0])
 
     def settle(self, seconds: float = 60) -> None:
@@ -95,7 +95,12 @@ UP: list[Path] = []  # the labs of this session
 
 def remove(folder: Path) -> None:
     """Remove a lab. If an interrupted run still holds its lock, wait for that run to end."""
-    wait_for("the run to end", lambda: cluster("down", folder, "--yes").code != LOCKED, 60, every=1)
+    wait_for(
+        "the interrupted run to release the lock of the lab",
+        lambda: cluster("down", folder, "--yes").code != LOCKED,
+        60,
+        every=1,
+    )
 
 
 def make_room() -> None:

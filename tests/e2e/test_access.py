@@ -54,7 +54,9 @@ def test_keys_in_the_topology_work(lab: Stack, keys: Path) -> None:
     assert login(lab, keys / "bob", "bob", "id -un", "web1").stdout == "bob\n"
     assert DENIED in login(lab, keys / "bob", "alice", "true").stderr
     assert DENIED in login(lab, keys / "bob", "admin", "true").stderr
-    assert DENIED in login(lab, keys / "carol", "carol", "true").stderr, "she has no certificate yet"
+    assert DENIED in login(lab, keys / "carol", "carol", "true").stderr, (
+        "carol's login was not denied, although she has no certificate yet"
+    )
 
 
 def test_authorized_keys_in_the_home_directory_are_ignored(lab: Stack, keys: Path) -> None:
@@ -111,7 +113,9 @@ def test_the_callers_environment_and_folder_are_ignored(lab: Stack, keys: Path) 
 def test_an_operator_can_reload_restart_and_drain(lab: Stack, keys: Path) -> None:
     before = lab.on("lb1", "systemctl show -P InvocationID haproxy")
     assert login(lab, keys / "bob", "bob", "sudo -n cluster-operate reload haproxy").returncode == 0
-    assert lab.on("lb1", "systemctl show -P InvocationID haproxy") == before, "a reload is no restart"
+    assert lab.on("lb1", "systemctl show -P InvocationID haproxy") == before, (
+        "`cluster-operate reload` restarted HAProxy"
+    )
     assert login(lab, keys / "bob", "bob", "sudo -n cluster-operate restart haproxy").returncode == 0
     assert lab.on("lb1", "systemctl show -P InvocationID haproxy") != before
     assert login(lab, keys / "bob", "bob", "sudo -n cluster-operate drain shop/web1").returncode == 0
@@ -160,7 +164,9 @@ def test_a_revoked_certificate_is_refused(lab: Stack, keys: Path) -> None:
     for node in ("lb1", "web1"):
         assert DENIED in login(lab, keys / "carol", "carol", "true", node).stderr
     grant(lab, keys, "carol")
-    assert login(lab, keys / "carol", "carol", "true").returncode == 0, "only that certificate was void"
+    assert login(lab, keys / "carol", "carol", "true").returncode == 0, (
+        "carol cannot log in with a new certificate after her old one was revoked"
+    )
 
 
 @pytest.mark.parametrize(
@@ -193,7 +199,7 @@ def test_a_stolen_node_is_shut_out_by_the_others(lab: Stack) -> None:
         f"admin@{ADDRESSES['lb1']} true"
     )
     assert "denied" in lab.on("web1", f"{stolen} 2>&1; true")
-    assert lab.on("web1", go) == "lb1\n", "the node itself has a new key and a new certificate"
+    assert lab.on("web1", go) == "lb1\n", "web1 cannot log in to lb1 after its old key was revoked"
 
 
 def test_logins_and_commands_arrive_at_both_collectors(lab: Stack, keys: Path) -> None:
@@ -204,7 +210,7 @@ def test_logins_and_commands_arrive_at_both_collectors(lab: Stack, keys: Path) -
         kept = [lab.on(node, "cat /var/log/cluster/audit/web1.log") for node in ("lb1", "web1")]
         return all(mark in text and "Accepted publickey for alice" in text for text in kept)
 
-    wait_for("the login and the command on both collectors", everywhere, 20, every=0.5)
+    wait_for("both collectors to record alice's login and command", everywhere, 20, every=0.5)
 
 
 def test_no_record_is_lost_while_a_collector_is_down(lab: Stack) -> None:
@@ -213,7 +219,12 @@ def test_no_record_is_lost_while_a_collector_is_down(lab: Stack) -> None:
     lab.on("web1", f"for i in $(seq {many}); do echo {mark} $i; done | logger -p authpriv.notice -t cluster-test")
     lab.on("lb1", "systemctl start syslog.socket rsyslog")
     count = f"grep -o '{mark} [0-9]*' /var/log/cluster/audit/web1.log | sort -u | wc -l"
-    wait_for("all records", lambda: int(lab.on("lb1", count)) == many, 60, every=0.5)
+    wait_for(
+        "lb1 to receive all audit records that were logged while its rsyslog was stopped",
+        lambda: int(lab.on("lb1", count)) == many,
+        60,
+        every=0.5,
+    )
 
 
 def test_history_names_users_and_commands(lab: Stack) -> None:
@@ -243,7 +254,9 @@ def test_changed_history_is_detected(lab: Stack) -> None:
         verb = json.loads(lines[last])["verb"]
         assert verb in ("up", "access-revoke")  # commands that connect to the nodes
         path.write_bytes(b"".join(lines[:last]))
-        assert verify_history(lab).code == 0, "the file alone cannot tell that its end was cut off"
+        assert verify_history(lab).code == 0, (
+            "the truncated history failed the local check, although only `--nodes` can detect truncation"
+        )
         done = verify_history(lab, "--nodes")
         assert done.code == 5, done
         assert "has record" in done.err
@@ -257,8 +270,10 @@ def test_an_expired_certificate_is_refused(lab: Stack, keys: Path) -> None:
     def is_refused() -> bool:
         return DENIED in login(lab, keys / "short", "carol", "true").stderr
 
-    wait_for("the certificate to end", is_refused, 75, every=3)
-    assert login(lab, keys / "carol", "carol", "true").returncode == 0, "her other certificate is valid"
+    wait_for("carol's short-lived certificate to expire", is_refused, 75, every=3)
+    assert login(lab, keys / "carol", "carol", "true").returncode == 0, (
+        "carol cannot log in with her valid certificate after her short-lived one expired"
+    )
 
 
 def test_operators_removed_from_the_topology_cannot_log_in(lab: Stack, keys: Path) -> None:
@@ -270,6 +285,8 @@ def test_operators_removed_from_the_topology_cannot_log_in(lab: Stack, keys: Pat
     assert done.json["verify"]["failed"] == 0
     assert DENIED in login(lab, keys / "bob", "bob", "true").stderr
     assert lab.on("lb1", "pgrep -u bob || echo none") == "none\n"
-    assert lab.on("lb1", "stat -c %U /home/bob") == "bob\n", "his files stay his"
+    assert lab.on("lb1", "stat -c %U /home/bob") == "bob\n", (
+        "bob no longer owns his home directory after his access was removed"
+    )
     again = cluster("up", lab.folder, "--only", "access", "--no-verify", "-o", "json")
     assert again.json["changed"] == 0, again

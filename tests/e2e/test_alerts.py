@@ -154,7 +154,7 @@ def limit() -> int:
 @pytest.fixture(scope="module")
 def lab(receiver: Receiver, limit: int, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Stack]:
     with stand(receiver, tmp_path_factory.mktemp("alerts"), TOPOLOGY.replace("MEMORY", str(limit))) as found:
-        wait_for("the first copy", lambda: copied(found), 2 * PATIENCE, every=1)
+        wait_for("the first full backup and its binary logs", lambda: copied(found), 2 * PATIENCE, every=1)
         yield found
 
 

@@ -85,7 +85,7 @@ def shop(lab: Stack, tmp_path_factory: pytest.TempPathFactory) -> Shop:
 
 
 def test_backups_start_automatically(backups: Backups) -> None:
-    wait_for("the first copy", lambda: backups.ids("full"), 180, every=1)
+    wait_for("the first full backup", lambda: backups.ids("full"), 180, every=1)
 
 
 def test_a_position_during_writes_is_restored_exactly(shop: Shop, backups: Backups) -> None:
@@ -108,10 +108,10 @@ def test_a_position_during_writes_is_restored_exactly(shop: Shop, backups: Backu
     unknown = {each.number for each in ledger.records() if each.kind == UNKNOWN}
     assert found == there
     assert before <= found <= acknowledged | unknown
-    assert acknowledged - found, "nothing was written after the moment"
+    assert acknowledged - found, "no row was acknowledged after the restore position"
     print(f"{len(found)} of {len(acknowledged)} rows at {position}, in {done['seconds']} s: {done['stages']}")
     backups.verb("restore", "main", "--to", "scratch", "--discard")
-    assert full["node"] != shop.app_node, "the node that applications use gave the copy"
+    assert full["node"] != shop.app_node, "the backup was taken from the node that applications use"
     assert increment["kind"] == "incremental"
 
 
@@ -150,7 +150,7 @@ def test_status_shows_a_passed_restore_test(backups: Backups) -> None:
 def test_the_topology_and_secrets_are_restored(backups: Backups, tmp_path: Path) -> None:
     """The restored files match the originals. Their backup opens only with the keys of the recovery sheet."""
     assert not own_of(backups.verb("backup", "run", "cluster", "-o", "json"))["new"], (
-        "`up` had not stored the files"
+        "`up` did not back up the current topology and secrets"
     )
     backups.verb("backup", "verify", "cluster")
     backups.verb("restore", "cluster", "--into", str(tmp_path / "own"))
@@ -180,7 +180,7 @@ def test_files_of_nodes_are_restored(backups: Backups, tmp_path: Path) -> None:
     there = {node: backups.stack.on(node, SITE).strip() for node in ("db2", "db3")}
     backups.verb("backup", "run", "site")
     again = backups.verb("backup", "run", "site", "-o", "json").json["runs"][0]["result"]
-    assert again["stored"] < again["bytes"] / 2, "what had not changed was stored again"
+    assert again["stored"] < again["bytes"] / 2, "the second backup stored unchanged files again"
     backups.verb("backup", "verify", "site")
     backups.verb("restore", "site", "--into", str(tmp_path / "site"))
     page = (tmp_path / "site/db2/srv/site/deep/page").read_bytes()
@@ -239,9 +239,11 @@ def test_the_running_database_is_restored(shop: Shop, backups: Backups) -> None:
     done = backups.verb(*words, "-o", "json").json
     print(f"back in service after {done['seconds']} s: {done['stages']}")
     assert shop.everywhere("kept") == [there] * len(shop.nodes)
-    wait_for("a full copy of the new history", lambda: set(backups.ids("full")) - set(before), PATIENCE, every=1)
+    wait_for(
+        "a new full backup after the restore", lambda: set(backups.ids("full")) - set(before), PATIENCE, every=1
+    )
     with backups.quiet():  # waits until the running backup has applied the retention policy
-        assert min(before) in backups.ids("full"), "the first backup of the old history was deleted"
+        assert min(before) in backups.ids("full"), "the oldest full backup from before the restore was deleted"
         backups.verb("restore", "main", "--to", "scratch", "--at", position, "--dry-run")
     shop.say("INSERT INTO kept (id, writer, sequence, payload) VALUES (2, 0, 1, '')")
     backups.verb("backup", "verify", "main")
@@ -422,7 +424,12 @@ def test_an_unwritable_store_is_reported(shop: Shop, backups: Backups, trouble: 
         why = done.json["error"]["why"]
         print(f"{trouble}: {why}")
         assert re.search("no room left" if trouble == "small" else "is it mounted|unable to open", why), why
-        wait_for("a fetch that fails", lambda: backups.state()["binlogs"].get("bad"), PATIENCE, every=1)
+        wait_for(
+            "the status to report a failed fetch of the binary logs",
+            lambda: backups.state()["binlogs"].get("bad"),
+            PATIENCE,
+            every=1,
+        )
         assert not backups.stack.status()["healthy"]
     found = backups.ids("full", "incremental")
     assert [each for each in before if each in found] == found, "an incomplete backup is listed"
@@ -443,10 +450,15 @@ def test_a_killed_backup_source_is_reported(backups: Backups) -> None:
     backups.stack.on("bak1", "\n".join(lines))
     for node in ("db1", "db2", "db3"):
         backups.stack.on(node, "systemctl kill -s KILL cluster-backup-source")
-    wait_for("the run to end", lambda: backups.state()["copies"].get("bad"), PATIENCE, every=0.5)
+    wait_for(
+        "the status to report the interrupted backup",
+        lambda: backups.state()["copies"].get("bad"),
+        PATIENCE,
+        every=0.5,
+    )
     assert "was interrupted" in backups.state()["copies"]["bad"]["why"]
     assert backups.ids("full", "incremental") == before
-    wait_for("a node that gives copies", lambda: fit(backups), PATIENCE, every=0.5)
+    wait_for("a node to be able to provide a backup", lambda: fit(backups), PATIENCE, every=0.5)
     backups.run("--full")
 
 

@@ -77,7 +77,7 @@ def shop(lab: Stack, tmp_path_factory: pytest.TempPathFactory) -> MysqlShop:
 
 
 def test_backups_start_automatically(backups: Backups) -> None:
-    wait_for("the first copy", lambda: backups.ids("full"), PATIENCE, every=1)
+    wait_for("the first full backup", lambda: backups.ids("full"), PATIENCE, every=1)
 
 
 def test_a_position_during_writes_is_restored_exactly(shop: MysqlShop, backups: Backups) -> None:
@@ -94,7 +94,7 @@ def test_a_position_during_writes_is_restored_exactly(shop: MysqlShop, backups: 
     shop.say("DELETE FROM orders WHERE writer = 0")
     done = backups.verb("restore", "main", "--to", "scratch", "--at", position, "-o", "json").json
     assert done["copies"] == [made["id"]]
-    assert made["kind"] == "full", "MySQL has no incremental backups"
+    assert made["kind"] == "full", "the backup is not a full one, although MySQL has no incremental backups"
     found = {int(line) for line in backups.restored("SELECT id FROM shop.orders").splitlines()}
     executed = "".join(backups.restored("SELECT @@GLOBAL.gtid_executed").replace("\\n", "").split())
     acknowledged = {each.number for each in ledger.records() if each.kind == OK}
@@ -102,10 +102,10 @@ def test_a_position_during_writes_is_restored_exactly(shop: MysqlShop, backups: 
     assert found == there
     assert executed == position
     assert before <= found <= acknowledged | unknown
-    assert acknowledged - found, "nothing was written after the moment"
+    assert acknowledged - found, "no row was acknowledged after the restore position"
     print(f"{len(found)} of {len(acknowledged)} rows at {position}, in {done['seconds']} s: {done['stages']}")
     backups.verb("restore", "main", "--to", "scratch", "--discard")
-    assert made["node"] != shop.app_node, "the node that applications use gave the copy"
+    assert made["node"] != shop.app_node, "the backup was taken from the node that applications use"
 
 
 def test_random_points_in_time_are_restored(shop: MysqlShop, backups: Backups) -> None:
@@ -118,7 +118,12 @@ def test_a_restore_to_a_timestamp_is_exact(shop: MysqlShop, backups: Backups) ->
     shop.say("INSERT INTO seconds VALUES (1)")
     clock = "date -u +%s"
     began = int(backups.stack.on(shop.app_node, clock))
-    wait_for("the second after", lambda: int(backups.stack.on(shop.app_node, clock)) > began + 1, 10, every=0.2)
+    wait_for(
+        "the node's clock to pass the restore timestamp",
+        lambda: int(backups.stack.on(shop.app_node, clock)) > began + 1,
+        10,
+        every=0.2,
+    )
     shop.say("INSERT INTO seconds VALUES (2)")
     moment = time.strftime("%Y-%m-%dT%H:%M:%S+00:00", time.gmtime(began + 1))
     backups.verb("restore", "main", "--to", "scratch", "--at", moment)
@@ -166,7 +171,9 @@ def test_a_killed_backup_is_never_listed(backups: Backups, kill: str) -> None:
         assert backups.ids("full") == before
         made = backups.run("--full")
         assert made["id"] in backups.ids("full")
-    wait_for("nothing is left", lambda: nothing_left(backups), PATIENCE, every=0.5)
+    wait_for(
+        "the temporary copies to be removed from all nodes", lambda: nothing_left(backups), PATIENCE, every=0.5
+    )
     backups.verb("backup", "verify", "main")
 
 
@@ -178,13 +185,20 @@ def test_a_killed_source_leaves_no_files(shop: MysqlShop, backups: Backups, what
         before = backups.ids("full")
         backups.stack.on("bak1", FULL)
         backups.stack.on(node, WATCH.format(f"systemctl kill -s KILL {what}"), 120)
-        wait_for("the run to end", lambda: backups.state()["copies"].get("bad"), PATIENCE, every=0.5)
+        wait_for(
+            "the status to report the interrupted backup",
+            lambda: backups.state()["copies"].get("bad"),
+            PATIENCE,
+            every=0.5,
+        )
         print(backups.state()["copies"]["bad"]["why"])
         assert backups.ids("full") == before
-        wait_for("a node that gives copies", lambda: fit(backups), PATIENCE, every=0.5)
+        wait_for("a node to be able to provide a backup", lambda: fit(backups), PATIENCE, every=0.5)
         made = backups.run("--full")
         assert made["id"] not in before
-        wait_for("nothing is left", lambda: nothing_left(backups), PATIENCE, every=0.5)
+        wait_for(
+            "the temporary copies to be removed from all nodes", lambda: nothing_left(backups), PATIENCE, every=0.5
+        )
     shop.say("CREATE TABLE IF NOT EXISTS after_kills (id INT PRIMARY KEY AUTO_INCREMENT)")
     shop.say("INSERT INTO after_kills VALUES ()")
     backups.verb("backup", "verify", "main")
@@ -270,12 +284,12 @@ def answers_of_all(backups: Backups, sql: str) -> set[str]:
 def check_restored_member(shop: MysqlShop, backups: Backups, node: str) -> None:
     """Check that a node got no copy, is a full member of the group, accepts no writes, and has its settings."""
     backups.stack.on(node, OWN)
-    wait_for("the same set everywhere", lambda: len(answers_of_all(backups, HAS)) == 1, 60)
+    wait_for("all nodes to have the same GTID set", lambda: len(answers_of_all(backups, HAS)) == 1, 60)
     sql = "SELECT @@super_read_only, @@group_replication_clone_threshold, @@group_replication_bootstrap_group"
     assert backups.stack.on(node, f"{shop.client} -e '{sql}'").split() == ["1", "1000000", "0"]
     assert len(answers_of_all(backups, "SELECT @@server_uuid")) == len(NODES)
     rights = backups.stack.on(node, f"{shop.client} -e \"SHOW GRANTS FOR 'mysql'@'localhost'\"")
-    assert "INSERT" not in rights, "the account still has the rights that only the replay needs"
+    assert "INSERT" not in rights, "mysql@localhost still has the INSERT privilege that only the replay needs"
 
 
 def test_a_node_with_a_lost_disk_is_restored(shop: MysqlShop, backups: Backups) -> None:
@@ -383,11 +397,15 @@ def test_the_running_database_is_restored(shop: MysqlShop, backups: Backups) -> 
     since = found[0] - there
     assert there <= found[0]
     assert since <= {each.number for each in ledger.records()}
-    assert had <= executed(shop), "an earlier GTID could be assigned again"
+    assert had <= executed(shop), (
+        "GTIDs from before the restore are missing from gtid_executed and could be reused"
+    )
     assert top(executed(shop)) > top(had) + MILLION
-    wait_for("a full copy of the new history", lambda: set(backups.ids("full")) - set(before), PATIENCE, every=1)
+    wait_for(
+        "a new full backup after the restore", lambda: set(backups.ids("full")) - set(before), PATIENCE, every=1
+    )
     with backups.quiet():
-        assert min(before) in backups.ids("full"), "the first backup of the old history was deleted"
+        assert min(before) in backups.ids("full"), "the oldest full backup from before the restore was deleted"
         backups.verb("restore", "main", "--to", "scratch", "--at", position, "--dry-run")
     backups.run("--full")
     backups.verb("backup", "verify", "main")
@@ -401,7 +419,7 @@ def test_a_restore_is_undone_and_confirmed(shop: MysqlShop, backups: Backups) ->
     print(f"taken back after {done['seconds']} s: {done['stages']}")
     found = shop.everywhere("kept")
     assert found == [found[0]] * len(NODES)
-    assert top(executed(shop)) > top(had), "GTIDs since the restore could be assigned again"
+    assert top(executed(shop)) > top(had), "the undo did not skip the GTIDs that were assigned since the restore"
     backups.verb("restore", "main", "--confirm", "--yes")
     for node in NODES:
         assert "restore" not in backups.stack.on(node, LEFT)

@@ -66,7 +66,7 @@ def shop(lab: Stack, tmp_path_factory: pytest.TempPathFactory) -> MysqlShop:
 
 def test_a_primary_is_restored_and_the_restore_undone(shop: MysqlShop, backups: Backups) -> None:
     """A wrong statement deletes rows. The restore brings them back on both nodes, and the undo reverts that."""
-    wait_for("a copy", lambda: backups.ids("full"), PATIENCE, every=1)
+    wait_for("a full backup", lambda: backups.ids("full"), PATIENCE, every=1)
     with shop.ledger("kept") as ledger:
         ledger.wait_for(ROWS, PATIENCE)
     position, there = shop.marker("kept")
@@ -78,7 +78,9 @@ def test_a_primary_is_restored_and_the_restore_undone(shop: MysqlShop, backups: 
     done = backups.verb("restore", "main", "--to", "cluster", "--yes", "-o", "json").json
     print(f"back in service after {done['seconds']} s: {done['stages']}, {done.get('aside')}")
     assert shop.everywhere("kept") == [there] * len(NODES)
-    assert had <= executed(shop), "an earlier GTID could be assigned again"
+    assert had <= executed(shop), (
+        "GTIDs from before the restore are missing from gtid_executed and could be reused"
+    )
     assert top(executed(shop)) > top(had) + MILLION
     shop.say("INSERT INTO kept (id, writer, sequence, payload) VALUES (2, 0, 1, '')")
     backups.run("--full")
@@ -88,10 +90,10 @@ def test_a_primary_is_restored_and_the_restore_undone(shop: MysqlShop, backups: 
     undone = backups.verb("restore", "main", "--undo", "--yes", "-o", "json").json
     print(f"taken back after {undone['seconds']} s: {undone['stages']}")
     assert shop.everywhere("kept") == [set(), set()]
-    assert top(executed(shop)) > top(given), "GTIDs since the restore could be assigned again"
+    assert top(executed(shop)) > top(given), "the undo did not skip the GTIDs that were assigned since the restore"
     backups.verb("restore", "main", "--confirm", "--yes")
     shop.say("INSERT INTO kept (id, writer, sequence, payload) VALUES (3, 0, 1, '')")
-    wait_for("the row on the replica", lambda: shop.everywhere("kept") == [{3}, {3}], PATIENCE)
+    wait_for("the new row to reach the replica", lambda: shop.everywhere("kept") == [{3}, {3}], PATIENCE)
     backups.run("--full")
     backups.verb("backup", "verify", "main")
     backups.stack.settle(PATIENCE)
@@ -109,7 +111,7 @@ def test_a_killed_restore_is_finished_or_undone(
 
 def test_a_replica_with_damaged_data_is_restored(shop: MysqlShop, backups: Backups) -> None:
     """No write is lost. A restore of the primary is refused."""
-    wait_for("a copy", lambda: backups.ids("full"), PATIENCE, every=1)
+    wait_for("a full backup", lambda: backups.ids("full"), PATIENCE, every=1)
     check_replica_restore(shop, backups)
     backups.stack.on("db2", OWN)
     backups.verb(*WORDS, "--undo", "--yes")  # db2 might not replicate after this, so it is cloned next
@@ -136,7 +138,7 @@ def test_a_killed_restore_of_a_replica_is_finished_or_undone(
         backups.verb(*WORDS, *([] if way == "again" else ["--undo"]), "--yes")
     backups.stack.settle(PATIENCE)
     shop.say(f"INSERT INTO {table} VALUES (2)")
-    wait_for("the row on both", lambda: shop.everywhere(table) == [{1, 2}] * len(NODES), PATIENCE)
+    wait_for("the new row to reach both nodes", lambda: shop.everywhere(table) == [{1, 2}] * len(NODES), PATIENCE)
     if backups.stack.status()["databases"]["main"]["restore"]:
         backups.verb(*WORDS, "--confirm", "--yes")
 

@@ -76,7 +76,7 @@ def test_a_primary_is_restored_and_the_restore_undone(shop: Shop, backups: Backu
         assert done.code == 0, done
         backups.stack.settle(PATIENCE)
     table = kind.replace(" ", "_")
-    wait_for("a copy", lambda: backups.ids("full"), PATIENCE, every=1)
+    wait_for("a full backup", lambda: backups.ids("full"), PATIENCE, every=1)
     with shop.ledger(table) as ledger:
         ledger.wait_for(ROWS, PATIENCE)
     there = shop.everywhere(table)[0]
@@ -102,7 +102,7 @@ def test_a_primary_is_restored_and_the_restore_undone(shop: Shop, backups: Backu
 
 def test_a_replica_with_damaged_data_is_restored(shop: Shop, backups: Backups) -> None:
     """The data directory is a mount point. No write is lost. Restores of the primary are refused."""
-    wait_for("a copy", lambda: backups.ids("full"), PATIENCE, every=1)
+    wait_for("a full backup", lambda: backups.ids("full"), PATIENCE, every=1)
     check_replica_restore(shop, backups)
     backups.verb(*WORDS, "--confirm", "--yes")
     backups.stack.settle(PATIENCE)
@@ -123,4 +123,6 @@ def test_a_lost_cluster_is_recovered(
     check_rebuild(shop, backups, tmp_path, monkeypatch)
     assert {node: backups.stack.on(node, DIGESTS).strip() for node in site} == site
     waiting = "ls -A /var/lib/cluster-backup/waiting; stat -c %U /srv/cluster-backup/* | sort -u"
-    assert backups.stack.on("bak1", waiting).split() == ["mysql"], "files are left in `waiting`, or root owns some"
+    assert backups.stack.on("bak1", waiting).split() == ["mysql"], (
+        "bak1 has files left in `waiting`, or backups that mysql does not own"
+    )

@@ -196,9 +196,17 @@ def test_a_store_failure_during_a_backup_is_reported(shop: Shop, site: Site) -> 
     with backups.quiet(), backups.bounded(4):
         here = site.store.objects()
         backups.stack.on("bak1", "systemctl start --no-block cluster-backup@full:main")
-        wait_for("a lock and a pack", lambda: site.store.objects() >= here + 2, PATIENCE)
+        wait_for(
+            "the backup to write a lock and a pack file to the S3 store",
+            lambda: site.store.objects() >= here + 2,
+            PATIENCE,
+        )
         with site.store.stopped():
-            took = wait_for("the run to end", lambda: backups.state()["copies"].get("bad"), LONG)
+            took = wait_for(
+                "the backup to fail while the S3 store is stopped",
+                lambda: backups.state()["copies"].get("bad"),
+                LONG,
+            )
             why = backups.state()["copies"]["bad"]["why"]
             print(f"the store fails, reported after {took:.0f} s: {why}")
             assert "the S3 store does not answer" in why, why

@@ -59,7 +59,7 @@ def settle(cache):
     def complete():
         return all(each["state"] in ("primary", "replica") for each in cache.state()["nodes"].values())
 
-    wait_for("all replicas", complete, 120, every=1)
+    wait_for("every cache node to be a primary or a replica", complete, 120, every=1)
     cache.stack.settle(120)
 
 
@@ -81,7 +81,7 @@ def test_a_failover_stays_within_its_site(cache):
     old = cache.primary()
     with Writers(ADDRESSES["west"], PORT, cache.login, 2, PAUSE) as writers:
         cache.stack.lab.kill(old)
-        wait_for("another primary", lambda: cache.primary() != old, 60, every=1)
+        wait_for("another cache node to become the primary", lambda: cache.primary() != old, 60, every=1)
         writers.go_on()
     assert cache.primary().startswith("east")
     cache.stack.lab.start(old)
@@ -95,7 +95,9 @@ def test_an_isolated_site_refuses_writes_and_saves_its_unreplicated_keys(cache):
     run(cache, "site", "cut", "east")
     east.call("SET", "only-at-east", "1")
     time.sleep(15)
-    assert cache.state()["nodes"]["west1"]["state"] == "disconnected", "Sentinel must not promote the other site"
+    assert cache.state()["nodes"]["west1"]["state"] == "disconnected", (
+        "west1 is not reported as disconnected after the cut: Sentinel may have promoted it"
+    )
     with pytest.raises(AnswerError, match="NOREPLICAS"):
         east.call("SET", "too-late", "1")
     began = time.monotonic()
@@ -115,12 +117,22 @@ def test_a_lost_site_does_not_start_as_the_primary_while_it_is_cut_off(cache):
     run(cache, "site", "cut", "west")
     for node in nodes:
         cache.stack.lab.kill(node)
-    wait_for("east to notice it", lambda: cache.state()["nodes"]["east1"]["state"] == "disconnected", 30, every=1)
+    wait_for(
+        "east1 to be reported as disconnected",
+        lambda: cache.state()["nodes"]["east1"]["state"] == "disconnected",
+        30,
+        every=1,
+    )
     run(cache, "site", "promote", "east", "--yes")
     for node in nodes:
         cache.stack.lab.start(node)
     log = ["journalctl", "--boot", "--unit=cluster-cache"]
-    wait_for("a refusal", lambda: "may have taken over" in cache.stack.peek.run(old, log).stdout, 120, every=1)
+    wait_for(
+        "the old primary to log that the other site may have taken over",
+        lambda: "may have taken over" in cache.stack.peek.run(old, log).stdout,
+        120,
+        every=1,
+    )
     run(cache, "site", "reconnect")
     settle(cache)
     assert cache.primary().startswith("east")

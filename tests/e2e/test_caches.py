@@ -108,7 +108,7 @@ class Cache:
             found.extend(filter(None, [self.state()["primary"]]))
             return found
 
-        wait_for("a primary", known, 30, every=0.5)
+        wait_for("the cache to have a primary", known, 30, every=0.5)
         return found[0]
 
     def ready(self) -> None:
@@ -118,7 +118,7 @@ class Cache:
             states = [each["state"] for each in self.state()["nodes"].values()]
             return sorted(map(str, states)) == ["primary", "replica", "replica"]
 
-        wait_for("all replicas", complete, 60, every=0.5)
+        wait_for("the cache to have one primary and two replicas", complete, 60, every=0.5)
         self.stack.settle()
 
     def call(self, *words: str) -> object:

@@ -190,7 +190,7 @@ def test_killing_the_leader_loses_nothing(service: Service) -> None:
 
         def fault(leader: str = leader) -> None:
             service.stack.lab.kill(leader)
-            wait_for("another leader", lambda: service.leader() not in ("", leader), 20)
+            wait_for("a new leader to be elected", lambda: service.leader() not in ("", leader), 20)
             service.stack.lab.start(leader)
 
         gaps.append(judge([service], f"leader killed, {number + 1} of {KILLS}", fault, PAUSE))

@@ -190,7 +190,12 @@ def test_a_fence_stops_writes_until_it_is_removed(database: Database) -> None:
         verified_while_fenced(database)
         node = database.nodes[0]
         database.stack.on(node, f"systemctl restart {database.mode.unit}", 120)  # the fence remains
-        wait_for(f"{node} to be back", lambda: database.asked(node, "SELECT 1"), BACK_SECONDS, every=0.5)
+        wait_for(
+            f"{node} to answer queries after its restart",
+            lambda: database.asked(node, "SELECT 1"),
+            BACK_SECONDS,
+            every=0.5,
+        )
         assert database.asked(node, "SELECT @@read_only").strip() == "1"
     finally:
         database.verb("db", "unfence")
@@ -393,7 +398,7 @@ def converged(database: Database, joins: str = "") -> float:
     done = cluster("up", database.stack.folder, "--only", "database", "--no-verify", timeout=1200)
     assert done.code == 0, done
     if joins:
-        wait_for(f"{joins} to be back", lambda: database.fit(joins), BACK_SECONDS, every=0.5)
+        wait_for(f"{joins} to serve reads", lambda: database.fit(joins), BACK_SECONDS, every=0.5)
     return time.monotonic() - began
 
 

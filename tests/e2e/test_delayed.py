@@ -55,13 +55,15 @@ class Shop:
         primary = self.stack.status()["databases"]["main"]["primary"]
         self.sql(primary, f"CREATE SCHEMA {schema}")
         for node in set(NODES) - {primary, LATE}:
-            wait_for(f"{schema} on {node}", lambda node=node: self.has(node, schema), 20)
+            wait_for(f"the schema {schema} to reach {node}", lambda node=node: self.has(node, schema), 20)
         if primary != LATE:
             self.is_late(schema)
 
     def is_late(self, schema: str) -> None:
         """Check that the delayed replica has received the schema, but has not applied it yet."""
-        wait_for(f"{schema} in the relay log", lambda: self.received(schema), 30)
+        wait_for(
+            f"the schema {schema} to reach the delayed replica's relay log", lambda: self.received(schema), 30
+        )
         assert not self.has(LATE, schema)
 
     def received(self, schema: str) -> bool:
@@ -143,7 +145,7 @@ def test_changing_the_delay_restarts_no_server(shop: Shop) -> None:
     shop.is_late("first")
     path.write_text(text.replace("    delayed: {db3: 1h}\n", ""))
     assert shop.up() > 0
-    wait_for("all of it applied", lambda: shop.has(LATE, "second"), 30)
+    wait_for("the replica to catch up after its delay was removed", lambda: shop.has(LATE, "second"), 30)
     path.write_text(text)
     assert shop.up() > 0
     assert shop.up() == 0
@@ -162,7 +164,7 @@ def test_a_delayed_replica_is_promoted_last_with_all_it_received(shop: Shop) -> 
     for node in ("db1", "db2"):
         shop.stack.lab.start(node)
     for node in ("db2", "db1"):
-        wait_for(f"{node} answers", lambda node=node: shop.stack.status()["nodes"][node]["reachable"], 60)
+        wait_for(f"{node} to be reachable", lambda node=node: shop.stack.status()["nodes"][node]["reachable"], 60)
         shop.run("rejoin", node, "--yes")
     shop.run("switchover", "main", "--to", "db1")
     shop.write("fifth")

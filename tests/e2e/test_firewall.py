@@ -62,7 +62,7 @@ def test_a_scan_from_a_node_finds_what_is_declared_for_it(lab: Stack, source: st
         wanted = declared(lab.workspace.topology, scanner, target, address, protocol)
         found = calls(lab, scanner, address, protocol, ports)
         found |= calls(lab, scanner, address, protocol, tuple(wanted - found))  # retry ports that answered late
-        assert found == wanted, f"{protocol} from {source} to {target}"
+        assert found == wanted, f"the open {protocol} ports from {source} to {target} differ from the topology"
 
 
 def test_only_frontends_are_open_to_strangers(lab: Stack) -> None:
@@ -77,7 +77,7 @@ def test_undeclared_and_missing_sockets_are_reported(lab: Stack) -> None:
     serve = "python3 -m http.server --bind 127.0.0.1 --directory /mnt"
     lab.on("web1", f"systemd-run --quiet --unit=intruder {serve} 4444")
     lab.on("web1", "sed -i 's/listen 80;/listen 4445;/' /etc/nginx/nginx.conf && systemctl reload nginx")
-    wait_for("both to listen", lambda: lab.on("web1", "ss -Hltn").count(":444") >= 2, 10)
+    wait_for("web1 to listen on ports 4444 and 4445", lambda: lab.on("web1", "ss -Hltn").count(":444") >= 2, 10)
     try:
         done = cluster("verify", lab.folder, "--role", "firewall", "-n", "web1")
         assert done.code == 5, done
@@ -119,7 +119,7 @@ def cold_start(lab: Stack) -> None:
 
 def test_vrrp_works_after_a_cold_start(lab: Stack) -> None:
     cold_start(lab)
-    wait_for("a holder", lambda: holders(lab) == ["lb1"], 30)
+    wait_for("lb1 alone to hold the virtual IP", lambda: holders(lab) == ["lb1"], 30)
     lab.settle()
     assert "packets 0 " not in lab.on("lb2", "nft list counter inet cluster vrrp")
 
@@ -132,7 +132,11 @@ def test_without_the_vrrp_rule_a_cold_start_has_two_holders(lab: Stack) -> None:
         lab.on(node, f"sed -i '{rule}' /etc/cluster/firewall.nft && systemctl reload cluster-firewall")
     try:
         cold_start(lab)
-        wait_for("two holders", lambda: holders(lab) == ["lb1", "lb2"], 60)
+        wait_for(
+            "both lb1 and lb2 to hold the virtual IP while VRRP is blocked",
+            lambda: holders(lab) == ["lb1", "lb2"],
+            60,
+        )
     except AssertionError:
         for node in ("lb1", "lb2"):
             details = "ip -4 -br address; nft list table inet cluster; journalctl -b -n 40 -u keepalived"
@@ -140,7 +144,7 @@ def test_without_the_vrrp_rule_a_cold_start_has_two_holders(lab: Stack) -> None:
         raise
     finally:
         converged(lab)
-    wait_for("one holder", lambda: holders(lab) == ["lb1"], 30)
+    wait_for("lb1 alone to hold the virtual IP again", lambda: holders(lab) == ["lb1"], 30)
     lab.settle()
 
 
@@ -180,7 +184,11 @@ def test_the_firewall_and_other_tables_do_not_disturb_each_other(lab: Stack) -> 
     try:
         for verb in ("start", "reload", "restart"):
             lab.on("web1", f"systemctl {verb} nftables")
-            wait_for(f"our table after {verb}", lambda: table(lab, "web1") == was, 10)
+            wait_for(
+                f"the cluster's firewall table to be intact after `systemctl {verb} nftables`",
+                lambda: table(lab, "web1") == was,
+                10,
+            )
             assert "4444" in lab.on("web1", "nft list table inet own")
         lab.on("web1", "systemctl restart cluster-firewall")
         assert "4444" in lab.on("web1", "nft list table inet own")
@@ -190,7 +198,11 @@ def test_the_firewall_and_other_tables_do_not_disturb_each_other(lab: Stack) -> 
     finally:
         lab.on("web1", "mv /etc/nftables.kept /etc/nftables.conf; nft delete table inet own")
         lab.on("web1", "systemctl disable nftables 2>/dev/null; systemctl stop nftables")
-        wait_for("our table after stop", lambda: table(lab, "web1") == was, 10)
+        wait_for(
+            "the cluster's firewall table to be intact after `systemctl stop nftables`",
+            lambda: table(lab, "web1") == was,
+            10,
+        )
 
 
 # Protection against a lockout
@@ -247,11 +259,11 @@ def test_rules_that_block_ssh_are_rolled_back(lab: Stack, shutting_out: list[str
 def test_the_old_rules_return_if_the_control_machine_is_killed(lab: Stack, shutting_out: list[str]) -> None:
     was = table(lab, "lb1")
     running = ansible([*shutting_out, "--limit", "lb1"])
-    wait_for("the new rules", lambda: table(lab, "lb1") != was, 60, every=0.02)
+    wait_for("lb1 to load the new firewall rules", lambda: table(lab, "lb1") != was, 60, every=0.02)
     os.killpg(running.pid, signal.SIGKILL)
     running.communicate()
     lab.on("lb1", "systemctl daemon-reload")  # as a package upgrade might do in between
-    back = wait_for("the old rules", lambda: table(lab, "lb1") == was, ROLLBACK + 10)
+    back = wait_for("lb1 to restore the old firewall rules", lambda: table(lab, "lb1") == was, ROLLBACK + 10)
     print(f"the old rules were back {back:.1f} s after the control machine was killed")
     assert converged(lab).json["changed"] == 0
 
@@ -275,7 +287,7 @@ def test_up_continues_after_an_unconfirmed_run(lab: Stack) -> None:
     )
     assert converged(lab).json["changed"] == 1
     gone = "systemctl list-units --all --no-legend 'cluster-firewall-way-back*'"
-    wait_for("the timer to be gone", lambda: lab.on("web1", gone) == "", ROLLBACK + 10)
+    wait_for("the firewall's rollback timer to be removed", lambda: lab.on("web1", gone) == "", ROLLBACK + 10)
     assert table(lab, "web1") == good
 
 

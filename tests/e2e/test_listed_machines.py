@@ -95,7 +95,7 @@ def test_a_machine_of_a_terraform_state_is_added(site: Site, tmp_path: Path) -> 
     state.write_text(json.dumps({"version": 4, "terraform_version": "1.9.0", "resources": [resource]}))
     with Load(ADDRESS, pause=0.2) as load:
         succeeds("node", "add", "--inventory", state, "--like", "two", "-C", site.folder, "--yes")
-        wait_for("requests to the new node", lambda: load.good["three"], 30)
+        wait_for("the new node to serve requests", lambda: load.good["three"], 30)
     print(f"added: {sum(load.good.values())} pages, {len(load.bad)} failed")
     assert not load.bad
     assert_converged(site.folder)
@@ -149,7 +149,7 @@ def test_the_removed_machine_is_added_again_from_a_static_inventory(site: Site, 
     )
     with Load(ADDRESS, pause=0.2) as load:
         succeeds("node", "add", "--inventory", inventory, "--like", "two", "-C", site.folder, "--yes")
-        wait_for("requests to the new node", lambda: load.good["one"], 30)
+        wait_for("the new node to serve requests", lambda: load.good["one"], 30)
     print(f"added again: {sum(load.good.values())} pages, {len(load.bad)} failed")
     assert not load.bad
     assert_converged(site.folder)

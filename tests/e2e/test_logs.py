@@ -65,11 +65,14 @@ def test_no_line_is_lost_while_receivers_and_senders_fail(lab: Stack) -> None:
     """The sender is killed. Then one receiver is stopped for a while, and the other one is killed."""
     mark, many = f"mark{time.time_ns()}", LINES_PER_SECOND * (AWAY + 20)
     stream(lab, mark, many)
-    wait_for("the first lines", lambda: kept(lab, "lb1", mark), 20)
+    wait_for("the first log lines to reach lb1", lambda: kept(lab, "lb1", mark), 20)
     lab.on("web1", "systemctl kill --signal=KILL cluster-log-sender")
     before = max(kept(lab, "lb1", mark))
     wait_for(
-        "lines of the next sender", lambda: max(kept(lab, "lb1", mark)) > before + LINES_PER_SECOND, 30, every=0.5
+        "log lines from the restarted sender",
+        lambda: max(kept(lab, "lb1", mark)) > before + LINES_PER_SECOND,
+        30,
+        every=0.5,
     )
     lab.on("lb1", "systemctl stop cluster-log-receiver")
     stopped = time.monotonic()
@@ -80,11 +83,16 @@ def test_no_line_is_lost_while_receivers_and_senders_fail(lab: Stack) -> None:
         assert "# lb1 is not available" in done.err, done
         return mark in done.out and "# lb2 is not available" not in done.err
 
-    wait_for("the other receiver", the_other_one_gives_them, 15, every=0.5)
-    wait_for("the receiver to have been away", lambda: time.monotonic() - stopped > AWAY, AWAY + 5, every=0.5)
+    wait_for(
+        "`cluster logs` to get the lines from lb2 while lb1's receiver is stopped",
+        the_other_one_gives_them,
+        15,
+        every=0.5,
+    )
+    wait_for("the end of the receiver's downtime", lambda: time.monotonic() - stopped > AWAY, AWAY + 5, every=0.5)
     assert max(kept(lab, "lb1", mark)) < many, "the receiver missed no lines while it was stopped"
     lab.on("lb1", "systemctl start cluster-log-receiver")
-    wait_for("the last line", lambda: not streaming(lab), 60, every=0.5)
+    wait_for("web1 to finish logging its lines", lambda: not streaming(lab), 60, every=0.5)
     for receiver in ("lb1", "lb2"):
         all_arrive(lab, receiver, mark, many)
 
@@ -111,7 +119,7 @@ def test_repeated_kills_lose_at_most_the_lines_in_transit(lab: Stack, node: str,
     mark, many = f"mark{time.time_ns()}", LINES_PER_SECOND * 3 * KILLS
     stream(lab, mark, many)
     lab.on(node, f"bash -c '{KILLED.format(KILLS, kill)}'", 4 * KILLS)
-    wait_for("the last line", lambda: not streaming(lab), 60, every=0.5)
+    wait_for("web1 to finish logging its lines", lambda: not streaming(lab), 60, every=0.5)
     for receiver in ("lb1", "lb2"):
         lost = all_arrive(lab, receiver, mark, many, but=a_kill * KILLS if receiver == node else 0)
         print(f"{KILLS} kills on {node}: {receiver} lacks {len(lost)} of {many} lines")
@@ -126,7 +134,7 @@ def test_repeated_kills_of_a_sender_lose_no_line_while_a_receiver_restarts(lab: 
     lab.on(
         "web1", f"bash -c '{KILLED.format(KILLS, 'systemctl kill --signal=KILL cluster-log-sender')}'", 4 * KILLS
     )
-    wait_for("the last line", lambda: not streaming(lab), 60, every=0.5)
+    wait_for("web1 to finish logging its lines", lambda: not streaming(lab), 60, every=0.5)
     for receiver in ("lb1", "lb2"):
         all_arrive(lab, receiver, mark, many)
 
@@ -140,7 +148,12 @@ def test_a_full_disk_of_a_receiver_loses_nothing(lab: Stack) -> None:
     try:
         lab.on("lb2", "dd if=/dev/zero of=/var/log/cluster/filler bs=1M count=31 status=none || true")
         problem = "lb2: cluster-log-receiver is full"
-        wait_for("the status to say so", lambda: problem in lab.status()["problems"], 20, every=0.5)
+        wait_for(
+            "the status to report that lb2's log receiver is full",
+            lambda: problem in lab.status()["problems"],
+            20,
+            every=0.5,
+        )
         stream(lab, mark, many, 1000)
         all_arrive(lab, "lb1", mark, many)
         assert not kept(lab, "lb2", mark)
@@ -165,7 +178,7 @@ def test_logs_are_merged_and_filtered(lab: Stack) -> None:
         assert done.code == 0, done
         return [row for line in done.out.splitlines() if mark in (row := json.loads(line))["message"]]
 
-    wait_for("all four", lambda: len(shown()) == 4, 20, every=0.5)
+    wait_for("`cluster logs` to show all four lines", lambda: len(shown()) == 4, 20, every=0.5)
     rows = shown("--since", "-5min", "--until", "now")
     assert [row["node"] for row in rows] == ["web1", "lb1", "lb2", "web1"]
     assert [row["at"] for row in rows] == sorted(row["at"] for row in rows)
@@ -182,10 +195,20 @@ def test_rotated_files_are_shown_too(lab: Stack) -> None:
     mark = f"mark{time.time_ns()}"
     asked = ("logs", "-C", lab.folder, "-n", "web1", "-s", "other")
     lab.on("web1", f"logger -t shop '{mark} before'")
-    wait_for("the first", lambda: f"{mark} before" in cluster(*asked).out, 20, every=0.5)
+    wait_for(
+        "the line that was logged before the rotation",
+        lambda: f"{mark} before" in cluster(*asked).out,
+        20,
+        every=0.5,
+    )
     lab.on("lb1", "logrotate --force --state /run/rotated /etc/logrotate.d/cluster-logs")
     lab.on("web1", f"logger -t shop '{mark} after'")
-    wait_for("the second", lambda: f"{mark} after" in cluster(*asked).out, 20, every=0.5)
+    wait_for(
+        "the line that was logged after the rotation",
+        lambda: f"{mark} after" in cluster(*asked).out,
+        20,
+        every=0.5,
+    )
     assert f"{mark} before" in cluster(*asked).out
     files = lab.on("lb1", f"grep -l {mark} /var/log/cluster/logs/web1/*").split()
     assert len(files) == 2, files
@@ -205,10 +228,10 @@ def test_requests_are_in_the_collected_log_of_the_web_server(lab: Stack) -> None
         )
 
     lab.on("web1", f'python3 -c "{get.format(0, many)}"')
-    wait_for("the requests", lambda: len(came()) >= many, 20, every=0.5)
+    wait_for("all requests to appear in the nginx log on lb1", lambda: len(came()) >= many, 20, every=0.5)
     lab.on("web1", "systemctl kill --signal=KILL cluster-log-sender")
     lab.on("web1", f'python3 -c "{get.format(many, many + 1)}"')
-    wait_for("what was asked for then", lambda: str(many) in came(), 30, every=0.5)
+    wait_for("the request that was made after the sender was killed", lambda: str(many) in came(), 30, every=0.5)
     assert set(came()) == set(map(str, range(many + 1)))
     assert len(came()) <= many + 1 + again, came()
     assert mark in cluster("logs", "-C", lab.folder, "-s", "nginx", "-n", "web1").out
@@ -222,9 +245,13 @@ def test_new_lines_are_followed(lab: Stack) -> None:
     end.start()
     try:
         assert process.stdout
-        assert any(early in line for line in process.stdout), "it shows the last ones first"
+        assert any(early in line for line in process.stdout), (
+            "`logs -f` did not show the line that was logged before it started"
+        )
         lab.on("web1", f"logger -t shop {late}")
-        assert any(late in line for line in process.stdout), "and then what comes"
+        assert any(late in line for line in process.stdout), (
+            "`logs -f` did not show the line that was logged after it started"
+        )
     finally:
         end.cancel()
         process.terminate()

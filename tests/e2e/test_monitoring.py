@@ -143,7 +143,7 @@ def agree(stack: Stack, browser: Browser) -> Shown:
 
     left: list[str] = []
     try:
-        took = wait_for("the page to agree with status", same, PATIENCE, every=1)
+        took = wait_for("the status page to agree with `cluster status`", same, PATIENCE, every=1)
     except AssertionError as error:
         raise AssertionError(f"{error}: {left}; problems on it: {found[-1].problems}") from None
     print(f"the page is {found[-1].state} and agrees after {took:.1f} s")
@@ -163,7 +163,12 @@ def test_every_alert_rule_passes_its_cases(lab: Stack, tmp_path: Path) -> None:
 
 
 def test_a_healthy_cluster_has_no_alerts(lab: Stack) -> None:
-    wait_for("quiet", lambda: not {key for key in firing(lab) if key[0] not in SHARED}, PATIENCE, every=1)
+    wait_for(
+        "the alerts to stop firing",
+        lambda: not {key for key in firing(lab) if key[0] not in SHARED},
+        PATIENCE,
+        every=1,
+    )
 
 
 def test_the_page_agrees_with_status(lab: Stack, browser: Browser) -> None:
@@ -218,7 +223,7 @@ def drawn(stack: Stack, seconds: float) -> None:
         return all(each.well for each in asked)
 
     try:
-        wait_for("data for every panel", well, seconds, every=2)
+        wait_for("every dashboard panel to have data", well, seconds, every=2)
     except AssertionError:
         raise AssertionError([each for each in asked if not each.well]) from None
     full = sum(each.came != 0 for each in asked)
@@ -367,7 +372,10 @@ def test_a_forecast_finds_a_disk_that_fills(lab: Stack) -> None:
         return [row for row in rows if row["what"] == "/planted" and row["state"] == "runs_out"]
 
     wait_for(
-        "what was planted to be found", lambda: bool(found()), 3 * PATIENCE, every=5
+        "`cluster forecast` to report that /planted runs out of space",
+        lambda: bool(found()),
+        3 * PATIENCE,
+        every=5,
     )  # Prometheus loads new blocks once a minute
     row = found()[0]
     full = time.time() + 10 * 86400
@@ -396,7 +404,11 @@ def test_the_history_of_metrics_is_restored(lab: Stack) -> None:
     verb("restore", "history", "--to", "cluster", "--yes")
     verb("restore", "history", "--confirm", "--yes")
     lab.on("mon1", "systemctl start prometheus")
-    wait_for("Prometheus to answer", lambda: lab.status()["problems"] == [], PATIENCE)
+    wait_for(
+        "the status to report no problems after Prometheus was started",
+        lambda: lab.status()["problems"] == [],
+        PATIENCE,
+    )
     assert counted(lab, "mon1", [seen]) == [known]
 
 

@@ -120,12 +120,20 @@ def test_verification_works_from_outside(site: Site) -> None:
 def test_program_of_the_operator_is_called_with_each_change(site: Site) -> None:
     assert [get(vip)[0] for vip in VIPS] == [200, 200]
     site.run("lb2", "systemctl stop haproxy")
-    wait_for("lb1 to take over", lambda: site.holds("lb1") and [get(vip)[0] for vip in VIPS] == [200, 200], 10)
+    wait_for(
+        "lb1 to take over both virtual IPs",
+        lambda: site.holds("lb1") and [get(vip)[0] for vip in VIPS] == [200, 200],
+        10,
+    )
     wanted = {"INSTANCE edge-vip1 MASTER 100", "INSTANCE edge-vip2 MASTER 100"}
-    wait_for("calls on lb1", lambda: wanted <= set(site.run("lb1", CALLS).splitlines()), 5)
-    wait_for("calls on lb2", lambda: " FAULT " in site.run("lb2", CALLS), 5)
+    wait_for(
+        "the notify program on lb1 to be called with MASTER for both virtual IPs",
+        lambda: wanted <= set(site.run("lb1", CALLS).splitlines()),
+        5,
+    )
+    wait_for("the notify program on lb2 to be called with FAULT", lambda: " FAULT " in site.run("lb2", CALLS), 5)
     site.run("lb2", "systemctl start haproxy")
-    wait_for("lb2 to have the addresses again", lambda: site.holds("lb2"), 10)
+    wait_for("lb2 to hold the virtual IPs again", lambda: site.holds("lb2"), 10)
 
 
 def test_both_addresses_fail_over_despite_a_broken_notify_program(site: Site) -> None:
@@ -137,4 +145,6 @@ def test_both_addresses_fail_over_despite_a_broken_notify_program(site: Site) ->
     assert max(gaps) < 1.0
     assert site.holds("lb1")
     calls = f"{CALLS} --since=@{began} | grep -c 'edge-vip2 MASTER' || true"
-    wait_for("the second call for the other address", lambda: int(site.run("lb1", calls)) > 1, 10)
+    wait_for(
+        "the failing notify program to be called again for edge-vip2", lambda: int(site.run("lb1", calls)) > 1, 10
+    )

@@ -118,7 +118,11 @@ def test_a_cut_service_cable_moves_the_virtual_ip_and_keeps_ssh(apart: Stack) ->
         gap = silence(VIP, lambda: apart.lab.link(holder, up=False, purpose="service"))
         print(f"service cable pulled: silent for {gap * 1000:.0f} ms")
         assert gap < 1.5
-        wait_for("the other one", lambda: apart.status()["virtual_ips"][VIP]["holders"] != [holder], 20)
+        wait_for(
+            "the virtual IP to leave the node whose cable was pulled",
+            lambda: apart.status()["virtual_ips"][VIP]["holders"] != [holder],
+            20,
+        )
         assert apart.status()["nodes"][holder]["reachable"]
     finally:
         apart.lab.link(holder, up=True, purpose="service")

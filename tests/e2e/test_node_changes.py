@@ -27,7 +27,7 @@ def test_clients_notice_no_change_of_nodes(stack: Stack) -> None:
         change("remove")
         assert "web3" not in stack.lab.states()
         change("add", "--like", "web2", "--address", address)
-        wait_for("requests to web3", lambda: load.good["web3"], 10)
+        wait_for("web3 to serve requests", lambda: load.good["web3"], 10)
     assert not load.bad
     assert path.read_text() == before
     again = cluster("up", stack.folder, "--no-verify", "-o", "json")

@@ -170,7 +170,7 @@ def begin(stack: Stack, stage: str) -> "subprocess.Popen[str]":
         journals = [run / "journal.jsonl" for run in set(runs.iterdir()) - before]
         return any(path.exists() and f'"stage":"{stage}"' in path.read_text() for path in journals)
 
-    wait_for(f"the stage {stage}", there, 60)
+    wait_for(f"the stage {stage} to begin", there, 60)
     return running
 
 
@@ -271,14 +271,14 @@ def test_a_balancer_removed_from_the_topology_gets_no_clients(stack: Stack) -> N
         done = cluster("up", stack.folder, *only, "--no-verify")
         assert done.code == 0, done
         assert set(stack.on("lb1", "systemctl is-active keepalived haproxy || true").split()) == {"inactive"}
-        wait_for("the other one to hold it", lambda: stack.holder(address) == "lb2", 5, every=0.2)
+        wait_for("lb2 to hold the virtual IP", lambda: stack.holder(address) == "lb2", 5, every=0.2)
         again = cluster("up", stack.folder, *only, "--no-verify", "-o", "json")
         assert again.json["changed"] == 0
     finally:
         path.write_text(good)
     words = ("--only", "load_balancer", "--only", "keepalived", "--no-verify")
     assert cluster("up", stack.folder, *words).code == 0
-    wait_for("its return", lambda: stack.holder(address) == "lb1", 30, every=0.5)
+    wait_for("the virtual IP to return to lb1", lambda: stack.holder(address) == "lb1", 30, every=0.5)
     assert set(stack.on("lb1", "systemctl is-enabled keepalived haproxy").split()) == {"enabled"}
 
 

@@ -86,7 +86,9 @@ def test_an_unreachable_repository_is_named(lab: Stack) -> None:
     lab.on("shelf1", "systemctl stop packages")
     done = brought_up(lab, "right")
     lab.on("shelf1", "systemd-run --unit packages python3 -m http.server -d /srv/packages 8099")
-    wait_for("it to answer", lambda: "LISTEN" in lab.on("shelf1", "ss -Hltn sport = :8099"), 20)
+    wait_for(
+        "the package server to listen again", lambda: "LISTEN" in lab.on("shelf1", "ss -Hltn sport = :8099"), 20
+    )
     assert done.code == 1, done
     assert re.search(r"cluster-hello.sources was not replaced.* http://10.89.82.12:8099", done.err)
 

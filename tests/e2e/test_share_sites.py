@@ -98,7 +98,7 @@ class Sites:
             passed, delay = time.monotonic() - began, self.state()["delay_seconds"]
             return delay is not None and delay < passed - 2
 
-        return wait_for("a new copy", is_copied, 120, every=1)
+        return wait_for("the other site to have all current files", is_copied, 120, every=1)
 
     def on_all(self, site, action):
         with ThreadPoolExecutor() as pool:
@@ -159,11 +159,16 @@ def come_back(sites, lost, writers, run):
     active = OTHER[lost]
     sites.on_all(lost, sites.stack.lab.start)
     mounted = f"mountpoint -q {MOUNT} && ls {MOUNT}/kinds"
-    wait_for("the mount", lambda: sites.stack.peek.run(CLIENTS[lost], ["sh", "-c", mounted]).stdout, 120, every=1)
+    wait_for(
+        "the share to be mounted at the restarted site",
+        lambda: sites.stack.peek.run(CLIENTS[lost], ["sh", "-c", mounted]).stdout,
+        120,
+        every=1,
+    )
     time.sleep(5)
     assert not sites.is_writable(lost)
     missing = set(writers.acknowledged(lost)) - writers.complete(active)
-    assert missing, "the cut must leave files behind"
+    assert missing, "the active site has every acknowledged file, so the cut left no files to save"
     sites.run("site", "reconnect")
     run("site", "rejoin", lost)
     saved = sites.run("site", "writes", lost, "-o", "json").json["saved"][0]
@@ -171,7 +176,7 @@ def come_back(sites, lost, writers, run):
     print(f"return of {lost}: {len(missing)} acknowledged files were missing, {len(listed)} files are listed")
     assert missing <= listed
     assert missing <= writers.complete(lost, saved["folder"])
-    assert len(listed - missing) <= 16, "only files that were being written may be listed too"
+    assert len(listed - missing) <= 16, "more extra files are listed than could have been in progress at the cut"
     sites.wait_for_copy()
     assert writers.complete(lost) == writers.complete(active)
 
@@ -212,7 +217,12 @@ def test_copying_continues_when_its_receiver_or_its_source_dies(sites):
         sites.stack.lab.kill(node)
         print(f"{part} {node} killed: a new copy was complete after {sites.wait_for_copy():.1f} s")
         sites.stack.lab.start(node)
-        wait_for("its copy", lambda: sites.stack.status()["sites"]["uploads"]["receiver"] == "west1", 120, every=1)
+        wait_for(
+            "west1 to be the receiver again",
+            lambda: sites.stack.status()["sites"]["uploads"]["receiver"] == "west1",
+            120,
+            every=1,
+        )
     writers.stop("east")
     sites.stack.settle(180)
     sites.wait_for_copy()
@@ -223,7 +233,11 @@ def test_copying_continues_when_its_receiver_or_its_source_dies(sites):
 def test_a_switch_needs_only_a_majority_of_each_site(sites):
     """The brick of east3 stays writable, because the services that would close it do not run."""
     sites.stack.on("east3", "systemctl stop cluster-share-lease cluster-sites")
-    wait_for("east3 to be silent", lambda: "east3: cl" in sites.run("site", "switch", "west", "--dry-run").err, 30)
+    wait_for(
+        "`site switch --dry-run` to report the stopped services of east3",
+        lambda: "east3: cl" in sites.run("site", "switch", "west", "--dry-run").err,
+        30,
+    )
     switch(sites, "west", sites.run)
     sites.stack.on("east3", "systemctl start cluster-share-lease cluster-sites")
     sites.stack.settle(180)
@@ -233,18 +247,20 @@ def test_a_switch_needs_only_a_majority_of_each_site(sites):
 def test_a_site_that_is_cut_off_stops_by_itself_and_continues_afterwards(sites):
     sites.wait_for_copy()
     sites.run("site", "cut", "east")
-    print(f"east took no writes {wait_for('east to stop', lambda: not sites.is_writable('east'), 20):.1f} s later")
+    print(
+        f"east took no writes {wait_for('read-only east', lambda: not sites.is_writable('east'), 20):.1f} s later"
+    )
     assert not sites.is_writable("west")
     sites.run("site", "reconnect")
-    wait_for("east to continue", lambda: sites.is_writable("east"), 30)
+    wait_for("east to accept writes again", lambda: sites.is_writable("east"), 30)
 
 
 def test_the_lease_ends_even_if_the_service_hangs(sites):
     signal = "systemctl kill --kill-whom=main --signal={} cluster-sites"
     sites.on_all("east", lambda node: sites.stack.on(node, signal.format("STOP")))
-    wait_for("east to stop", lambda: not sites.is_writable("east"), 13)
+    wait_for("east to refuse writes", lambda: not sites.is_writable("east"), 13)
     sites.on_all("east", lambda node: sites.stack.on(node, signal.format("CONT")))
-    wait_for("east to continue", lambda: sites.is_writable("east"), 30)
+    wait_for("east to accept writes again", lambda: sites.is_writable("east"), 30)
 
 
 def test_a_second_up_changes_nothing_whichever_site_is_active(sites):
@@ -264,7 +280,12 @@ def test_an_active_site_that_has_lost_its_files_does_not_erase_the_other_one(sit
     )
     for command in (erase, "mkdir -p /var/lib/cluster-shares/uploads/brick/.glusterfs; systemctl start glusterd"):
         sites.on_all("east", lambda node: sites.stack.on(node, command))  # noqa: B023
-    wait_for("the loss to be noticed", lambda: "lost" in sites.state()["why"]["uploads"], 60, every=1)
+    wait_for(
+        "the status to report that east lost its data",
+        lambda: "lost" in sites.state()["why"]["uploads"],
+        60,
+        every=1,
+    )
     assert not sites.is_writable("east")
     assert sites.stack.on("west2", DESCRIPTION) == before
     sites.run("site", "promote", "west", "--yes")

@@ -119,7 +119,11 @@ class Share:
     def written(self, node: str) -> dict[str, Any]:
         """Stop the program that `write` started, and return its result."""
         self.stack.on(node, "touch /run/stop")
-        wait_for("the writer", lambda: "pause" in self.stack.on(node, "cat /run/result 2>/dev/null; true"), 30)
+        wait_for(
+            "the writing program to stop and save its result",
+            lambda: "pause" in self.stack.on(node, "cat /run/result 2>/dev/null; true"),
+            30,
+        )
         found: dict[str, Any] = json.loads(self.stack.on(node, "cat /run/result"))
         return found
 
@@ -132,7 +136,7 @@ class Share:
 
     def under(self, what: str, fault: Callable[[], object], repair: Callable[[], object]) -> None:
         """Cause a fault while fs1 writes, change many files, repair the fault, and compare the copies."""
-        wait_for("all copies", self.healed, HEAL_SECONDS, every=1)
+        wait_for("all copies of the share to be in sync", self.healed, HEAL_SECONDS, every=1)
         self.write("fs1", WRITER.replace("SHARE", self.name))
         fault()
         many = f"/srv/{self.name}/many"
@@ -142,7 +146,7 @@ class Share:
         healed = wait_for("the files to heal", self.healed, HEAL_SECONDS, every=1)
         found = self.written("fs1")
         lines = int(self.stack.on("fs2", f"wc -l < /srv/{self.name}/writes/log"))
-        wait_for("the last writes", self.healed, HEAL_SECONDS, every=1)
+        wait_for("the last writes to reach all copies of the share", self.healed, HEAL_SECONDS, every=1)
         nodes = self.stack.workspace.topology.shares[self.name].nodes
         equal = len({self.stack.on(node, DIGEST.replace("SHARE", self.name)) for node in nodes}) == 1
         synced = f"{lines} of {found['lines']}"
@@ -240,7 +244,7 @@ def test_a_backup_has_all_files(share: Share, tmp_path: Path) -> None:
 
 def test_clients_of_nfs_continue_with_another_server(share: Share) -> None:
     """The node with the active NFS server loses power. It might also hold the virtual IP."""
-    wait_for("all copies", share.healed, HEAL_SECONDS, every=1)
+    wait_for("all copies of the share to be in sync", share.healed, HEAL_SECONDS, every=1)
     share.stack.on("fs1", "rm -rf /srv/uploads/public; mkdir /srv/uploads/public; chmod 777 /srv/uploads/public")
     share.write("client", NFS_WRITER)
     server = share.nfs_server()
@@ -248,7 +252,7 @@ def test_clients_of_nfs_continue_with_another_server(share: Share) -> None:
     time.sleep(NFS_PAUSE_SECONDS)
     found = share.written("client")
     share.stack.lab.start(server)
-    wait_for("all copies", share.healed, HEAL_SECONDS, every=1)
+    wait_for("all copies of the share to be in sync", share.healed, HEAL_SECONDS, every=1)
     read = "cd /srv/uploads/public && for i in $(seq 0 {}); do [ $(cat $i) = $i ] || echo $i; done".format(
         found["files"] - 1
     )
@@ -278,5 +282,5 @@ def test_faults_fire_alerts(share: Share, receiver: Receiver) -> None:
     provoke(share.stack, receiver, faults, wanted, 2 * PATIENCE)
     share.stack.on("fs3", "systemctl start glusterd")
     share.stack.on("fs2", "rm /srv/uploads/obstacle")
-    wait_for("all copies", share.healed, HEAL_SECONDS, every=1)
+    wait_for("all copies of the share to be in sync", share.healed, HEAL_SECONDS, every=1)
     over(receiver, wanted)

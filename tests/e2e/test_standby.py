@@ -90,11 +90,17 @@ class Shop:
 
     def is_late(self, schema: str) -> None:
         """Check that the standby of `orders` has received a schema and does not show it."""
-        wait_for(f"{schema} in the relay log", lambda: self.received("orders", schema), FOLLOWS_SECONDS)
+        wait_for(
+            f"the schema {schema} to reach the standby's relay log",
+            lambda: self.received("orders", schema),
+            FOLLOWS_SECONDS,
+        )
         assert not self.has("orders", schema)
 
     def is_prompt(self, schema: str) -> None:
-        wait_for(f"{schema} on the standby of main", lambda: self.has("main", schema), FOLLOWS_SECONDS)
+        wait_for(
+            f"the schema {schema} to reach the standby of main", lambda: self.has("main", schema), FOLLOWS_SECONDS
+        )
 
     def run(self, *words: str) -> Done:
         done = cluster(*words, "-C", self.stack.folder, timeout=600)
@@ -177,7 +183,11 @@ def test_the_standby_still_has_deleted_data(shop: Shop) -> None:
     path.write_text(TOPOLOGY.replace("{late1: 1h}", "{late1: 0s}"))
     shop.up()
     shop.sql("rep1", "CREATE TABLE stock.items (n INT PRIMARY KEY); INSERT INTO stock.items VALUES (1), (2), (3)")
-    wait_for("the rows", lambda: shop.sql(STANDBY, "SELECT COUNT(*) FROM stock.items", "orders") == "3", 60)
+    wait_for(
+        "the three new rows to reach the standby",
+        lambda: shop.sql(STANDBY, "SELECT COUNT(*) FROM stock.items", "orders") == "3",
+        60,
+    )
     path.write_text(TOPOLOGY)
     assert shop.up() > 0
     assert shop.up() == 0
@@ -185,7 +195,11 @@ def test_the_standby_still_has_deleted_data(shop: Shop) -> None:
     shop.run("db", "hold", STANDBY, "orders")
     assert "applies nothing until `cluster db release late1 orders`" in " ".join(shop.stack.status()["problems"])
     shop.stack.on(STANDBY, "systemctl restart mariadb@orders", 120)
-    wait_for("it to receive", lambda: shop.beside("orders").get("io") == "Yes", 60)
+    wait_for(
+        "the standby to receive binary logs after its restart",
+        lambda: shop.beside("orders").get("io") == "Yes",
+        60,
+    )
     assert shop.beside("orders")["sql"] == "No"
     dump = shop.stack.on(STANDBY, "mariadb-dump --socket=/run/mysqld/orders.sock stock items")
     load = "mariadb --no-defaults --skip-ssl stock"
@@ -202,11 +216,19 @@ def test_a_standby_that_cannot_continue_gets_a_new_copy(shop: Shop) -> None:
     shop.sql("g1", f"CREATE SCHEMA fourth; {row}")
     shop.is_prompt("fourth")
     there = "SELECT COUNT(*) FROM information_schema.tables WHERE table_schema = 'fourth'"
-    wait_for("the table", lambda: shop.sql(STANDBY, there, "main") == "1", 60)
-    wait_for("the row", lambda: shop.sql(STANDBY, "SELECT COUNT(*) FROM fourth.kept", "main") == "1", 60)
+    wait_for("the new table to reach the standby", lambda: shop.sql(STANDBY, there, "main") == "1", 60)
+    wait_for(
+        "the new row to reach the standby",
+        lambda: shop.sql(STANDBY, "SELECT COUNT(*) FROM fourth.kept", "main") == "1",
+        60,
+    )
     shop.sql(STANDBY, "SET GLOBAL read_only = OFF; DELETE FROM fourth.kept", "main")  # changed by hand
     shop.sql("g1", "UPDATE fourth.kept SET v = 2")
-    wait_for("it to stop", lambda: "does not follow" in " ".join(shop.stack.status()["problems"]), 60)
+    wait_for(
+        "the status to report that the standby stopped replicating",
+        lambda: "does not follow" in " ".join(shop.stack.status()["problems"]),
+        60,
+    )
     shop.run("rejoin", STANDBY, "main", "--yes")
     assert shop.sql(STANDBY, "SELECT v FROM fourth.kept", "main") == "2"
     shop.sql("g1", "DROP SCHEMA fourth")
@@ -232,7 +254,7 @@ def test_a_spare_takes_the_place_of_a_dead_node(shop: Shop) -> None:
     shop.stack.settle(120)
     assert set(shop.row("orders")["replicas"]) == {"free1"}
     assert shop.sql("free1", "SELECT COUNT(*) FROM stock.items") == "3"
-    wait_for("the balancer to know it", lambda: "free1" in shop.balanced("orders-read"), 30)
+    wait_for("the load balancer to list free1 in orders-read", lambda: "free1" in shop.balanced("orders-read"), 30)
     assert (
         shop.stack.on("rep2", "systemctl is-active mariadb cluster-doorbell || true").split() == ["inactive"] * 2
     )
@@ -246,7 +268,7 @@ def test_a_replaced_node_that_returns_is_ignored(shop: Shop) -> None:
     assert shop.row("orders")["acknowledging"] == 1  # the firewall blocks rep2
     shop.stack.on("rep1", "nft delete table inet cluster")  # as without a firewall
     wait_for(
-        "the problem to be reported",
+        "the status to report a replica that is not a node of the database",
         lambda: "is not a node of the database" in " ".join(shop.stack.status()["problems"]),
         60,
     )

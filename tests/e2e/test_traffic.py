@@ -155,7 +155,11 @@ def test_servers_can_be_outside_of_the_cluster(address: str) -> None:
     """The test runs the backend server itself, on the control machine."""
     with ThreadingHTTPServer(("10.89.74.1", 3020), application.Http) as server:
         Thread(target=server.serve_forever, daemon=True).start()
-        wait_for("the server", lambda: protocols.request((address, 89))[0] == 200, 10)
+        wait_for(
+            "the server outside the cluster to answer through the load balancer",
+            lambda: protocols.request((address, 89))[0] == 200,
+            10,
+        )
         server.shutdown()
 
 
@@ -187,12 +191,16 @@ def test_requests_fall_back_to_the_spare_server_and_then_to_the_error_page(stack
 
     assert answer() == (200, "app1")
     stack.on("app1", "systemctl stop spare")
-    wait_for("the spare server", lambda: answer() == (200, "app2"), 10)
+    wait_for("the spare server app2 to answer", lambda: answer() == (200, "app2"), 10)
     stack.on("app2", "systemctl stop spare")
-    wait_for("the error page", lambda: protocols.request((address, 83)) == (503, "<h1>Back soon</h1>"), 10)
+    wait_for(
+        "the load balancer to serve the error page",
+        lambda: protocols.request((address, 83)) == (503, "<h1>Back soon</h1>"),
+        10,
+    )
     for node in ("app1", "app2"):
         start(stack, node, "spare", "3010")
-    wait_for("the first server", lambda: answer() == (200, "app1"), 20)
+    wait_for("app1 to answer again", lambda: answer() == (200, "app1"), 20)
 
 
 def test_applications_pass_the_verification(stack: Stack) -> None:

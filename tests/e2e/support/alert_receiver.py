@@ -44,7 +44,7 @@ class Receiver:
             return {each for each in wanted if self.state.get(each) != status}
 
         try:
-            return wait_for(f"{wanted} to be {status}", lambda: not lacking(), seconds)
+            return wait_for(f"the alerts {wanted} to be {status}", lambda: not lacking(), seconds)
         except AssertionError as error:
             raise AssertionError(f"{error}; lacking: {lacking()}") from None
 

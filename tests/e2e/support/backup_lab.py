@@ -72,7 +72,9 @@ class Backups:
 
     def killed(self, stage: str, *words: str, after: float = 0.0) -> None:
         """Run `cluster WORDS -C ...`, and kill all its processes `after` seconds into a stage."""
-        assert kill_in(stage, (*words, "-C", self.stack.folder), after), f"{stage} ended before the kill"
+        assert kill_in(stage, (*words, "-C", self.stack.folder), after), (
+            f"the stage {stage} ended before the command was killed"
+        )
 
     def run(self, *words: str) -> dict[str, Any]:
         """Wait for scheduled backups to finish, make a backup, and return the backup node's result."""
@@ -104,7 +106,7 @@ class Backups:
 
     def fetched_beyond(self, moment: float, seconds: float = 180) -> None:
         """Wait until a scheduled run has fetched all binary logs up to `moment`, a Unix time."""
-        wait_for("a fetch", lambda: self.last_fetch() > moment, seconds)
+        wait_for("a scheduled run to fetch the binary logs", lambda: self.last_fetch() > moment, seconds)
 
     def last_fetch(self) -> float:
         """Return the Unix time of the last successful fetch of binary logs, even if it found nothing new."""

@@ -37,7 +37,7 @@ def check_rebuild(shop: Shop, backups: Backups, tmp_path: Path, monkeypatch: pyt
     for name in ("state", "config"):
         monkeypatch.setenv(f"XDG_{name.upper()}_HOME", str(tmp_path / "new-home" / name))
     words = ("up", folder, "--restore-from", store, "--recovery-sheet", sheet)
-    assert kill_in("exchange", words, after=1.0), "the first attempt ended before it was killed"
+    assert kill_in("exchange", words, after=1.0), "the first `up --restore-from` ended before it was killed"
     done = cluster(*words, timeout=1500)
     assert done.code == 0, done
     print(f"rebuilt in {done.seconds:.0f} s, after a killed attempt")

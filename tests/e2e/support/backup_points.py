@@ -88,7 +88,9 @@ def exact(backups: Backups, position: str, rows: set[int]) -> float:
     """Restore to a position, compare the rows, and return the seconds that the restore took."""
     done = backups.verb("restore", backups.database, "--to", "scratch", "--at", position, "-o", "json").json
     there = {int(line) for line in backups.restored(f"SELECT {ROW} FROM shop.points").split()}
-    assert there == rows, f"{position}: {len(rows - there)} rows are missing, {len(there - rows)} are extra"
+    assert there == rows, (
+        f"the restore to {position} lacks {len(rows - there)} rows and has {len(there - rows)} extra rows"
+    )
     backups.verb("restore", backups.database, "--to", "scratch", "--discard")
     return float(done["seconds"])
 
@@ -103,5 +105,5 @@ def to_the_second(backups: Backups, ledger: Ledger, moment: int) -> None:
     when = {each.number: each.moment + shift - moment for each in ledger.records() if each.kind == OK}
     late = {number for number, seconds in when.items() if seconds < -OFF} - there
     early = {number for number in there if when.get(number, 0.0) > OFF}
-    assert not late, f"{text}: {len(late)} earlier rows are missing"
-    assert not early, f"{text}: {len(early)} later rows were restored"
+    assert not late, f"the restore to {text} lacks {len(late)} rows that were written before that time"
+    assert not early, f"the restore to {text} has {len(early)} rows that were written after that time"

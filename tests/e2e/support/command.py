@@ -97,7 +97,7 @@ def _read_until(process: "subprocess.Popen[str]", stage: str) -> str:
     output: list[str] = []
     while f"s  {stage}  " not in "".join(output[-1:]):
         line = process.stderr.readline()
-        assert line, f"the command ended before {stage} began: {output}"
+        assert line, f"the command ended before the stage {stage} began: {output}"
         output.append(line)
     return "".join(output)
 

@@ -76,7 +76,7 @@ def under(services: Sequence[Service], fault: Callable[[], object], pause: float
         try:
             for each in services:
                 first_writes = partial(each.run, "read", each.nodes[:1], prefix)
-                wait_for("the first writes", first_writes, START_SECONDS, every=0.5)
+                wait_for("the first writes to be readable", first_writes, START_SECONDS, every=0.5)
             fault()
             stack.settle(SETTLE_SECONDS)
         finally:

@@ -193,7 +193,7 @@ class Database:
 
     def settle(self) -> None:
         """Wait until all nodes have the same position and the status is healthy."""
-        wait_for("all nodes to agree", self.agreed, SETTLE_SECONDS, every=1)
+        wait_for("all database nodes to have the same position", self.agreed, SETTLE_SECONDS, every=1)
         self.stack.settle(SETTLE_SECONDS)
 
     def insist(self, *words: object, seconds: float = 180) -> None:

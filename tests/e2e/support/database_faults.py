@@ -61,8 +61,10 @@ def comes_back(database: Database, node: str) -> float:
     """Wait until a node serves reads again, and return the seconds waited. Some modes need `cluster rejoin`."""
     began = time.monotonic()
     if not database.mode.elects:
-        wait_for(f"{node} to be taken back", lambda: rejoined(database, node), CATCH_UP_SECONDS, every=1)
-    wait_for(f"{node} to be back", lambda: database.fit(node), CATCH_UP_SECONDS, every=0.5)
+        wait_for(
+            f"`cluster rejoin` to succeed for {node}", lambda: rejoined(database, node), CATCH_UP_SECONDS, every=1
+        )
+    wait_for(f"{node} to serve reads again", lambda: database.fit(node), CATCH_UP_SECONDS, every=0.5)
     return time.monotonic() - began
 
 
@@ -99,7 +101,12 @@ def server_killed(database: Database) -> Fault:
     def fault(ledger: Ledger) -> None:
         writer = database.writer()
         with having(database, "process-killed", writer):
-            wait_for("the server to answer", lambda: database.asked(writer, "SELECT 1"), BACK_SECONDS, every=0.5)
+            wait_for(
+                "the killed database server to answer again",
+                lambda: database.asked(writer, "SELECT 1"),
+                BACK_SECONDS,
+                every=0.5,
+            )
         if not database.mode.elects:
             done = cluster("up", database.stack.folder, "--only", "database", timeout=600)
             assert done.code == 0, done
@@ -220,7 +227,7 @@ def old_data(database: Database) -> Fault:
         node, unit = database.others(database.writer())[0], database.mode.unit
         keep = f"systemctl stop {unit}; cp -a /var/lib/mysql /var/lib/mysql.old; systemctl start {unit}"
         database.stack.on(node, keep, 120)
-        wait_for(f"{node} to be back", lambda: database.fit(node), BACK_SECONDS, every=0.5)
+        wait_for(f"{node} to serve reads again", lambda: database.fit(node), BACK_SECONDS, every=0.5)
         ledger.wait_for(2000, GOES_ON_SECONDS)
         back = "find /var/lib/mysql -mindepth 1 -delete; cp -a /var/lib/mysql.old/. /var/lib/mysql/"
         done = "rm -rf /var/lib/mysql.old"

@@ -31,14 +31,19 @@ def check_consistent_dump(shop: Shop, backups: Backups, rows: int, folder: Path)
     assert stat.S_IMODE(file.stat().st_mode) == 0o600
     assert len(gzip.decompress(file.read_bytes())) == done["sql_bytes"]
     assert done["schemas"] == ["shop"]
-    assert done["node"] != shop.app_node, "the node that applications use was dumped"
+    assert done["node"] != shop.app_node, "the dump was taken from the node that applications use"
     backups.verb("restore", "main", "--to", "scratch", "--at", shared(shop, done["position"]))
     there = {int(line) for line in backups.restored("SELECT id FROM shop.dumped").splitlines()}
     backups.verb("restore", "main", "--to", "scratch", "--discard")
     assert before <= there <= acknowledged | unknown
-    assert acknowledged - there, "nothing was written after the dump"
+    assert acknowledged - there, "no row was acknowledged after the position of the dump"
     load_dump(done["load"])
-    wait_for("the dump to load", lambda: shop.everywhere("dumped") == [there] * len(shop.nodes), PATIENCE, every=1)
+    wait_for(
+        "all nodes to have the rows of the loaded dump",
+        lambda: shop.everywhere("dumped") == [there] * len(shop.nodes),
+        PATIENCE,
+        every=1,
+    )
     print(
         f"{len(there)} of {len(acknowledged)} rows at {done['position']}, {done['seconds']} s from {done['node']}"
     )

@@ -67,7 +67,9 @@ class Writers:
     def wait_for_more(self, site: str, files: int = 20) -> None:
         """Wait until a site has acknowledged some more files."""
         goal = len(self.acknowledged(site)) + files
-        wait_for(f"writes at {site}", lambda: len(self.acknowledged(site)) >= goal, 60, every=1)
+        wait_for(
+            f"the site {site} to acknowledge more files", lambda: len(self.acknowledged(site)) >= goal, 60, every=1
+        )
 
     def gap(self) -> float:
         """Return the longest time in which neither site acknowledged a file."""

@@ -51,7 +51,9 @@ class Clients:
         threading.Thread(target=lambda: [*map(lines.put, process.stderr or ()), lines.put(None)]).start()
         threading.Thread(target=lambda: process.stdout and process.stdout.read()).start()
         while (line := next_line(lines)) is not None:
-            assert time.monotonic() - self.since < SILENCE, f"process {process.pid} prints nothing"
+            assert time.monotonic() - self.since < SILENCE, (
+                f"process {process.pid} printed nothing for {SILENCE} s"
+            )
             if line.strip():
                 self.tell(line.rstrip())
             if number := interrupter(line):
