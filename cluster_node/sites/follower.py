@@ -16,6 +16,7 @@ SETTLE_SECONDS = 2.0  # a member that has left the group gets this time to notic
 CONNECT_SECONDS = 5.0  # a source that is not connected for this long is given up
 RETRY_SECONDS = 5.0  # pause after replication failed
 ASK_SECONDS = 5.0
+PAUSED = "Replication paused on node"  # Galera refuses a change of a table while a backup of the node ends
 
 
 class Follower:
@@ -88,17 +89,21 @@ class Follower:
             if stopped and not positions.reaches(self.engine.position(server), stopped.received):
                 return
         if receiver.error and own.may_write:
-            self.report(f"replication failed: {receiver.error}", not receiver.applies, own.position)
+            if PAUSED in receiver.error:
+                self.report("a change of a table waits for the end of a backup", False, own.position)
+            else:
+                self.report(f"replication failed: {receiver.error}", not receiver.applies, own.position)
             self.not_before = clock() + RETRY_SECONDS
         self.engine.remove_source(server)
 
     def start(self, server: Server, own: NodeState, sources: Sequence[NodeState]) -> None:
-        """Replicate from a node that still has all changes after this node's position. Try the last source last.
+        """Replicate from a node that still has all changes after this node's position.
 
-        MariaDB does not check that the source has all changes: it would silently skip the missing ones.
+        MariaDB does not check that the source has all changes: it would silently skip the missing ones. The
+        previous source is tried last. The others are tried in reverse order: the first node is often the writer.
         """
         answers = []
-        for source in sorted(sources, key=lambda each: (each.node == self.last_source, each.node)):
+        for source in sorted(sources, key=lambda each: (each.node != self.last_source, each.node), reverse=True):
             try:
                 answers.append(self.pair.copy_source(source.node).ask("/state", ASK_SECONDS, after=own.position))
             except SourceError as error:

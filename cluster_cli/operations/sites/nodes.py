@@ -45,15 +45,17 @@ def wait_until(
     condition: Callable[[Reports], object],
     seconds: float,
     doing: Callable[[Reports], str],
+    every: float = 0.3,
 ) -> Reports:
     """Return the reports as soon as they meet a condition, or the last ones after `seconds`.
 
     Args:
         before: Earlier reports. Nodes that did not answer then are not asked, because that takes long.
         doing: Returns a text about the progress.
+        every: The pause between two queries, in seconds.
     """
     reports = before
-    for _ in attempts(seconds, 0.3):
+    for _ in attempts(seconds, every):
         if condition(reports := read_reports(live, before.reached)):
             break
         live.tell(live.nodes[0], doing(reports))

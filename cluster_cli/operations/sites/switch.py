@@ -22,8 +22,10 @@ from cluster_cli.operations.sites.nodes import (
 from cluster_cli.operations.sites.shares import freshly_copied
 
 NEAR_SECONDS = 2.5  # a site counts as caught up if it has no backlog and lags by at most this many seconds
+RESUME_SECONDS = 20.0  # for example after a backup, or after the loss of the receiving node
 CATCH_UP_SECONDS = 30.0
 MOVE_SECONDS = 20.0  # clients wait for at most this long before the writes return to the previous site
+MOVE_PAUSE = 1.0  # between queries while clients wait; the nodes need their processors to finish the move
 OPEN_SECONDS = 60.0
 
 
@@ -41,7 +43,7 @@ def make_plan(live: LiveSite) -> Plan:
     if reports.latest(old) is None:
         hint = f"see: cluster status; if {old} is lost: cluster site promote {live.name}"
         raise refused("a switch needs both sites", f"{old} cannot hand over its last writes:", hint, lines)
-    if not record.moving and reports.receiver(live.name) is None:
+    if not record.moving and not is_following(live, reports):
         why = f"{reports.problem(live.name) or 'replication has not started'}:"
         raise refused(f"{live.name} does not follow {old}", why, f"cluster site rejoin {live.name}", lines)
     refuse_silent_members(reports, reports.pair.data_nodes)
@@ -50,6 +52,17 @@ def make_plan(live: LiveSite) -> Plan:
     elif not record.moving:
         lines += (last_copy(reports, live.name),)
     return Plan("", f"move the writes from {old} to {live.name}", lines, details={"reports": reports})
+
+
+def is_following(live: LiveSite, reports: Reports) -> bool:
+    """Return whether this site follows the other one. If replication can resume by itself, wait for that."""
+
+    def is_decided(now: Reports) -> bool:
+        return now.receiver(live.name) is not None or now.needs_copy(live.name)
+
+    if not is_decided(reports):
+        reports = wait_until(live, reports, is_decided, RESUME_SECONDS, lambda _: "waiting for replication")
+    return reports.receiver(live.name) is not None
 
 
 def refuse_fences(*sites: Live) -> None:
@@ -76,15 +89,23 @@ def carry_out(live: LiveSite, plan: Plan) -> None:
     if reports.record.active != live.name:
         if not reports.record.moving:
             reports = freshly_copied(live, reports) if isinstance(live, LiveShare) else caught_up(live, reports)
-        send_record(live, move_record(reports, live.name), reports.records)
-    seconds = MOVE_SECONDS + 3 * reports.copy_seconds(live.name)
+        begin_move(live, reports)
+    name, seconds = live.name, MOVE_SECONDS + 3 * reports.copy_seconds(live.name)
     reports = wait_until(
-        live, reports, lambda now: has_moved(now, live.name), seconds, lambda now: missing(now, live.name)
+        live, reports, lambda now: has_moved(now, name), seconds, lambda now: missing(now, name), MOVE_PAUSE
     )
-    if not has_moved(reports, live.name):
+    if not has_moved(reports, name):
         raise return_writes(live, reports)
     wait_until_open(live, reports, OPEN_SECONDS)
     run_hook(live)
+
+
+def begin_move(live: LiveSite, reports: Reports) -> None:
+    """Give the record of the move to one node. Its service tells the others sooner than this command could."""
+    record = move_record(reports, live.name)
+    first = [state.node for state in reports.at(live.name)][:1]
+    if not send_record(live, record, first):
+        send_record(live, record, reports.records)
 
 
 def has_moved(reports: Reports, site: str) -> bool:

@@ -72,6 +72,19 @@ def test_a_switch_needs_no_confirmation(plan):
     assert (found.will, found.stake) == ("move the writes from main to main-west", "")
 
 
+def test_a_switch_waits_for_replication_that_resumes_by_itself(plan, monkeypatch):
+    monkeypatch.setattr(switch, "wait_until", lambda *_: HEALTHY)
+    assert plan(switch, "main-west", reports(ACTIVE | PASSIVE)).will == "move the writes from main to main-west"
+
+
+@pytest.mark.parametrize(("stored", "expected"), [({"west1"}, [1]), (set(), [1, 7])])
+def test_the_record_of_a_move_goes_to_all_nodes_only_if_the_first_one_fails(monkeypatch, stored, expected):
+    asked = []
+    monkeypatch.setattr(switch, "send_record", lambda _live, _record, nodes: asked.append(len(nodes)) or stored)
+    switch.begin_move(SimpleNamespace(name="main-west"), HEALTHY)
+    assert asked == expected
+
+
 @pytest.mark.parametrize(
     ("module", "name", "found", "hint"),
     [
