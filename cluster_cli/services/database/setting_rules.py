@@ -10,6 +10,7 @@ from cluster_cli.topology.databases import Database
 from cluster_cli.topology.fields import ZONE_NAME
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.problems import FieldPath, Problem
+from cluster_cli.topology.site_pairs import pairs
 
 NAME_CASE = "lower_case_table_names"
 
@@ -92,4 +93,24 @@ def equal_in_lower_case(database: Database) -> list[list[str]]:
     return [group for group in groups.values() if len(group) > 1]
 
 
-SETTING_RULES = (settings_keep_data_safe, my_cnf_has_only_options, time_zones_exist, name_case_fits)
+def two_sites_have_no_events(topology: Topology) -> Iterator[Problem]:
+    """Report scheduled events in a database with two sites, because they would write at both."""
+    for pair in pairs(topology).values():
+        paths = (
+            path
+            for path, name, value in options(topology)
+            if path[1] in pair.sites and variable_name(name) == "event_scheduler" and plain(value) == "on"
+        )
+        if first := next(paths, None):  # a second site inherits the settings of the first
+            yield Problem(
+                first, "scheduled events would also write at the site that follows", "run them from a client"
+            )
+
+
+SETTING_RULES = (
+    settings_keep_data_safe,
+    my_cnf_has_only_options,
+    time_zones_exist,
+    name_case_fits,
+    two_sites_have_no_events,
+)

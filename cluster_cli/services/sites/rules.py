@@ -72,19 +72,6 @@ def both_sites_are_alike(topology: Topology) -> Iterator[Problem]:
             yield Problem(("databases", lacks), what, "set `through` for both sites, or for neither")
 
 
-def the_database_can_follow(topology: Topology) -> Iterator[Problem]:
-    """Report scheduled events, which would write at both sites."""
-    for pair in pairs(topology).values():
-        scheduling = (
-            site
-            for site in pair.sites
-            if str(topology.databases[site].settings.get("event_scheduler")).upper() in ("ON", "1", "YES")
-        )
-        if site := next(scheduling, None):
-            what = "scheduled events would also write at the site that follows"
-            yield Problem(("databases", site, "settings", "event_scheduler"), what, "run them from a client")
-
-
 def the_witness_is_elsewhere(topology: Topology) -> Iterator[Problem]:
     """Report a witness that would fail together with a site, and a lease without a witness."""
     for pair in all_pairs(topology):
@@ -124,7 +111,6 @@ RULES = (
     first_sites_exist,
     the_sites_of_shares_are_distinct,
     both_sites_are_alike,
-    the_database_can_follow,
     the_witness_is_elsewhere,
     linked_backends_are_equal,
 )
