@@ -6,6 +6,7 @@ import sys
 import tempfile
 import threading
 from collections.abc import Mapping
+from contextlib import suppress
 from dataclasses import dataclass, field
 from types import TracebackType
 from typing import Any, NamedTuple
@@ -86,8 +87,9 @@ class Clients:
         )
         assert self.process.stdin
         files = [json.dumps(files_of("drill.clients"))] if self.host else []
-        self.process.stdin.write("\n".join([*files, json.dumps(self.request), ""]))
-        self.process.stdin.flush()
+        with suppress(BrokenPipeError):  # the process has ended, and `failed_from_the_start` reports why
+            self.process.stdin.write("\n".join([*files, json.dumps(self.request), ""]))
+            self.process.stdin.flush()
         self.reader = threading.Thread(target=self._read, daemon=True)
         self.reader.start()
         return self
@@ -106,7 +108,8 @@ class Clients:
         """End all clients after their current requests. A second call does nothing."""
         assert self.process.stdin
         if not self.process.stdin.closed:
-            self.process.stdin.close()
+            with suppress(BrokenPipeError):
+                self.process.stdin.close()
             try:
                 self.process.wait(END_SECONDS)
             except subprocess.TimeoutExpired:

@@ -69,6 +69,13 @@ def test_a_node_without_the_driver_is_named(monkeypatch: pytest.MonkeyPatch) -> 
     assert (caught.value.where, "missing_driver" in caught.value.why) == ("web1", True)
 
 
+def test_a_process_that_ends_before_it_reads_its_request_is_reported(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(clients, "HERE", ["sh", "-c", "echo no route >&2; exit 255"])
+    with Clients({"web": [{"name": "x" * 200_000}]}) as running, pytest.raises(ClusterError) as raised:
+        running.failed_from_the_start()
+    assert raised.value.why == "no route"
+
+
 def test_the_fastest_message_shows_the_difference_of_clocks(monkeypatch: pytest.MonkeyPatch) -> None:
     clock, now = Clock(), iter([1000.5, 1001.1, 1002.9])
     monkeypatch.setattr(time, "time", lambda: next(now))
