@@ -22,6 +22,8 @@ def save(server: Client) -> None:
                 raise RefusedError(f"the server could not save a snapshot: {error}") from error
             time.sleep(PERIOD)
     while (state := server.info("persistence"))["rdb_bgsave_in_progress"] == "1":
+        if time.monotonic() > deadline:
+            raise RefusedError(f"the server did not finish its snapshot within {SAVE_SECONDS:g} s")
         time.sleep(PERIOD)
     if state["rdb_last_bgsave_status"] != "ok":
         raise RefusedError("the server could not save a snapshot; the reason is in its log")
