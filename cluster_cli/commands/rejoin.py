@@ -16,8 +16,8 @@ from cluster_cli.commands.options import node_argument
 def command(node: str, database: str | None, clone: bool, **rest: Any) -> None:
     """Bring NODE back into its database cluster, for example a former primary or a node with outdated data.
 
-    The command compares the data of NODE with that of the other nodes. If NODE only
-    lacks changes, it resumes replication. If NODE has writes that the other nodes lack,
+    The command compares the data of NODE with that of the other nodes. If NODE is
+    only behind, it resumes replication. If NODE has writes that the other nodes lack,
     the command shows those writes, moves the data of NODE aside, and copies all data from
     a healthy node over TLS.
 

@@ -98,8 +98,8 @@ def rotate(context: click.Context, cluster: Path, name: str, keep_old: bool, pla
 
     \b
     cluster secrets rotate stats_password -C shop
-    cluster secrets rotate ssh_user_authority -C shop      operators need new certificates afterwards
-    cluster secrets rotate cache_sessions.shop --keep-old  then give the application the new password
+    cluster secrets rotate ssh_user_authority -C shop        operators then need new certificates
+    cluster secrets rotate cache_sessions.shop --keep-old    both passwords work for now
     """
     from cluster_cli.base.errors import Exit
     from cluster_cli.commands.show.rotation import rotate_step

@@ -12,7 +12,7 @@ def make_plan(live: Live) -> Plan:
     refuse_passive(live, f"{live.name} cannot be fenced")
     state = mode_of(live).writes.check_block(live)
     if state.silent:
-        what = f"{', '.join(state.silent)} is unreachable and could be writable when it returns"
+        what = f"{', '.join(state.silent)} cannot be reached, and could be writable after returning"
         raise refused(what, "state of the nodes:", "make it reachable first: cluster up", state.evidence)
     stake = f"applications cannot write to {live.name} until `cluster db unfence {live.name}`"
     return Plan(state.node, f"block all writes of applications to {live.name}", state.evidence, stake)

@@ -54,7 +54,7 @@ PODMAN = Dialect(
     daemon=False,
     multiple_networks=True,
     # On a hybrid host, runc comes first: crun fails there while any controller is in cgroup v2. A running lab can
-    # move the last controller out of v2, so crun could pass the test now, and fail after the next boot.
+    # move the last controller to v1, and a reboot moves it back. So crun could work now, but fail later.
     runtimes={"v2": ("crun", "runc"), "v1": ("crun", "runc"), "hybrid": ("runc", "crun"), "none": ("runc",)},
     node_flags=("--systemd=always", "--security-opt=label=disable"),
     cgroup_flags={},

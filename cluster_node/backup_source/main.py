@@ -90,7 +90,7 @@ class DatabaseRequest(Request):
 
 
 def main() -> None:
-    """Answer requests until the service stops; or, as its child process, make one copy of the MySQL data."""
+    """Answer requests until the service stops. A child process makes one copy of the MySQL data instead."""
     if sys.argv[1:2] == [mysql_clone.COMMAND]:
         mysql_clone.copy(sys.argv[2])
     else:

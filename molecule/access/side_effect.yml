@@ -1,5 +1,5 @@
 ---
-- name: Break the rights of operators by hand and with wrong variables
+- name: Break operator access by hand, then try invalid variables
   hosts: access
   gather_facts: true
   become: true

@@ -1,5 +1,5 @@
 ---
-- name: Break Alertmanager by hand and with wrong variables
+- name: Break Alertmanager by hand, then try invalid variables
   hosts: alertmanager
   gather_facts: true
   become: true

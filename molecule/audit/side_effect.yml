@@ -1,5 +1,5 @@
 ---
-- name: Break the audit trail by hand and with wrong variables
+- name: Break the audit trail by hand, then try invalid variables
   hosts: audit
   gather_facts: true
   become: true

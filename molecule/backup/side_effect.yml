@@ -1,5 +1,5 @@
 ---
-- name: Break a backup node by hand and with wrong variables
+- name: Break a backup node by hand, then try invalid variables
   hosts: backup
   gather_facts: true
   become: true
@@ -38,7 +38,7 @@
         directory: for task in full incremental prove verify; do systemctl start cluster-backup@$task:main.service || exit 1; done
       changed_when: true # it creates backups
 
-- name: Break a standby by hand and with wrong variables
+- name: Break a standby by hand, then try invalid variables
   hosts: standby
   gather_facts: true
   become: true

@@ -1,5 +1,5 @@
 ---
-- name: Break a node by hand and with wrong variables
+- name: Break a node by hand, then try invalid variables
   hosts: base
   gather_facts: true
   become: true

@@ -1,5 +1,5 @@
 ---
-- name: Break certificates by hand and with wrong variables
+- name: Break certificates by hand, then try invalid variables
   hosts: certificates
   gather_facts: true
   become: true

@@ -1,5 +1,5 @@
 ---
-- name: Break the delay by hand and with wrong variables
+- name: Break the delay by hand, then try invalid variables
   hosts: distance
   gather_facts: false
   become: true

@@ -1,5 +1,5 @@
 ---
-- name: Break an etcd cluster by hand and with wrong variables
+- name: Break an etcd cluster by hand, then try invalid variables
   hosts: etcd
   gather_facts: true
   become: true

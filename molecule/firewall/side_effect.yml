@@ -1,5 +1,5 @@
 ---
-- name: Break the firewall by hand and with wrong variables
+- name: Break the firewall by hand, then try invalid variables
   hosts: firewall
   gather_facts: true
   become: true

@@ -1,5 +1,5 @@
 ---
-- name: Break a database group by hand and with wrong variables
+- name: Break a database group by hand, then try invalid variables
   hosts: galera
   gather_facts: true
   become: true

@@ -1,5 +1,5 @@
 ---
-- name: Break an arbiter by hand and with wrong variables
+- name: Break an arbiter by hand, then try invalid variables
   hosts: garbd
   gather_facts: true
   become: true

@@ -1,5 +1,5 @@
 ---
-- name: Break GlusterFS by hand and with wrong variables
+- name: Break GlusterFS by hand, then try invalid variables
   hosts: glusterfs
   gather_facts: true
   become: true
@@ -33,7 +33,7 @@
     - name: Change nothing on a correct node
       ansible.builtin.include_tasks: ../shared/tasks/no_changes.yml
 
-- name: Break the mounts by hand and with wrong variables
+- name: Break the mounts by hand, then try invalid variables
   hosts: share_mounts
   gather_facts: true
   become: true
@@ -56,7 +56,7 @@
         share_mounts_list: [{name: uploads, path: /etc/systemd, servers: [10.89.176.2]}]
         drift_words: /etc/systemd has files that the share would hide
 
-- name: Break the NFS server by hand and with wrong variables
+- name: Break the NFS server by hand, then try invalid variables
   hosts: nfs_ganesha
   gather_facts: true
   become: true

@@ -1,5 +1,5 @@
 ---
-- name: Break Grafana by hand and with wrong variables
+- name: Break Grafana by hand, then try invalid variables
   hosts: grafana
   gather_facts: true
   become: true

@@ -1,5 +1,5 @@
 ---
-- name: Break haproxy by hand and with wrong variables
+- name: Break haproxy by hand, then try invalid variables
   hosts: haproxy
   gather_facts: true
   become: true

@@ -1,5 +1,5 @@
 ---
-- name: Break keepalived by hand and with wrong variables
+- name: Break keepalived by hand, then try invalid variables
   hosts: keepalived
   gather_facts: true
   become: true

@@ -1,5 +1,5 @@
 ---
-- name: Break log collection by hand and with wrong variables
+- name: Break log collection by hand, then try invalid variables
   hosts: logs
   gather_facts: true
   become: true

@@ -1,5 +1,5 @@
 ---
-- name: Break Memcached by hand and with wrong variables
+- name: Break Memcached by hand, then try invalid variables
   hosts: memcached
   gather_facts: true
   become: true

@@ -1,5 +1,5 @@
 ---
-- name: Break interfaces by hand and with wrong variables
+- name: Break interfaces by hand, then try invalid variables
   hosts: network
   gather_facts: true
   become: true

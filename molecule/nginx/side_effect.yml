@@ -1,5 +1,5 @@
 ---
-- name: Break nginx by hand and with wrong variables
+- name: Break nginx by hand, then try invalid variables
   hosts: nginx
   gather_facts: true
   become: true

@@ -1,5 +1,5 @@
 ---
-- name: Break chrony by hand and with wrong variables
+- name: Break chrony by hand, then try invalid variables
   hosts: ntp
   gather_facts: true
   become: true

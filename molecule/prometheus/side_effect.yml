@@ -1,5 +1,5 @@
 ---
-- name: Break Prometheus by hand and with wrong variables
+- name: Break Prometheus by hand, then try invalid variables
   hosts: prometheus
   gather_facts: true
   become: true
@@ -29,7 +29,7 @@
       vars:
         prometheus_page: "[[ range query `up` ]]"
 
-- name: Break the blackbox exporter by hand and with wrong variables
+- name: Break the blackbox exporter by hand, then try invalid variables
   hosts: blackbox_exporter
   gather_facts: true
   become: true

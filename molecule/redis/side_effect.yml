@@ -1,5 +1,5 @@
 ---
-- name: Break a cache by hand and with wrong variables
+- name: Break a cache by hand, then try invalid variables
   hosts: redis
   gather_facts: true
   become: true

@@ -1,5 +1,5 @@
 ---
-- name: Break a primary and its replicas by hand and with wrong variables
+- name: Break a primary and its replicas by hand, then try invalid variables
   hosts: replication
   gather_facts: true
   become: true

@@ -1,5 +1,5 @@
 ---
-- name: Break the SSH server by hand and with wrong variables
+- name: Break the SSH server by hand, then try invalid variables
   hosts: ssh_trust
   gather_facts: true
   become: true

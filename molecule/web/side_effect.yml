@@ -1,5 +1,5 @@
 ---
-- name: Break web servers by hand and with wrong variables
+- name: Break web servers by hand, then try invalid variables
   hosts: web
   gather_facts: true
   become: true

@@ -1,5 +1,5 @@
 ---
-- name: Break a ZooKeeper ensemble by hand and with wrong variables
+- name: Break a ZooKeeper ensemble by hand, then try invalid variables
   hosts: zookeeper
   gather_facts: true
   become: true

@@ -27,7 +27,7 @@ STYLES = {
 
 
 def show_plan(changes: Sequence[Change], cluster: str, *, diff: bool, detail: Detail = None) -> None:
-    """Print the summary, then the changes if they are requested, fit on the screen, or go to a file.
+    """Print the summary. Add the changes if the user asked for them, if they fit, or if the output is a file.
 
     Args:
         detail: "quiet" prints only the summary; "verbose" always prints the changes.

@@ -182,7 +182,7 @@ def test_a_node_with_additional_transactions_gets_a_copy() -> None:
 
 def test_a_fence_needs_all_nodes() -> None:
     assert fence.make_plan(live(healthy_group())).node == "db1"
-    with pytest.raises(ClusterError, match="db3 is unreachable"):
+    with pytest.raises(ClusterError, match="db3 cannot be reached"):
         fence.make_plan(live(healthy_group() | {"db3": None}))
 
 
