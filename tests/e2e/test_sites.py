@@ -9,8 +9,8 @@ import random
 import shutil
 import subprocess
 import time
-from collections import Counter
 from collections.abc import Iterator
+from concurrent.futures import ThreadPoolExecutor
 from datetime import UTC, datetime
 
 import pytest
@@ -18,6 +18,7 @@ import pytest
 from cluster_node.drill.verdict import OK, UNKNOWN
 
 from .conftest import place, running
+from .support import following_cost
 from .support.command import CLUSTER, cluster, wait_for
 from .support.data_tier import DRILL, SEED, only_in_drills
 from .support.site_topologies import EXAMPLE, MODES, SMALL, example_with
@@ -139,6 +140,22 @@ def test_replication_continues_when_its_receiver_or_its_source_dies(sites):
 
 
 @only_in_drills
+def test_a_new_table_arrives_although_a_backup_pauses_the_receiver(sites):
+    if sites.mode != "galera":
+        pytest.skip("only Galera refuses a change of a table during a backup")
+    pause = "BACKUP STAGE START; BACKUP STAGE BLOCK_COMMIT; DO SLEEP(10); BACKUP STAGE END"
+    with ThreadPoolExecutor(1) as pool:
+        pool.submit(sites.sql, sites.state()["receiver"], pause)
+        time.sleep(1)
+        with sites.ledger("east") as ledger:
+            wait_for("replication to stop", lambda: sites.state()["receiver"] is None, 10, every=0.5)
+            assert not sites.state()["needs_copy"]
+            sites.run("site", "switch", "west")
+    found = sites.verdict(ledger)
+    assert found.good, found.summary
+
+
+@only_in_drills
 def test_each_site_can_move_its_primary(sites):
     with sites.ledger("east") as ledger:
         for name in NAMES.values() if sites.mode != "galera" else ["main"]:
@@ -222,21 +239,5 @@ def test_both_sites_have_backups_and_the_other_site_gets_restored_data(sites):
 
 @only_in_drills
 def test_following_costs_the_active_site_little(sites):
-    """Measure the processor time per write at the active site. That of the primary limits the throughput.
-
-    The other site only receives the changes meanwhile, because applying them would load the same processors.
-    """
-    primary = sites.stack.status()["databases"]["main"]["primary"]
-    seconds, rows = {True: Counter(), False: Counter()}, Counter()
-    with sites.without_applying() as receive, sites.ledger("east") as ledger:
-        for follows in (True, False, False, True) * 3:
-            receive(follows)
-            seconds[follows].subtract(sites.processor_seconds("east"))
-            rows[follows] -= ledger.acknowledged
-            ledger.run(6)
-            seconds[follows].update(sites.processor_seconds("east"))
-            rows[follows] += ledger.acknowledged
-    for name, nodes in {"the primary": [primary], "all servers": sites.data_nodes["east"]}.items():
-        followed, alone = (sum(seconds[key][node] for node in nodes) / rows[key] for key in (True, False))
-        print(f"cost of following on {name}: {followed / alone - 1:+.1%} of {1000 * alone:.2f} ms per write")
-    assert sites.verdict(ledger).good
+    """Keep this test last, because the following site needs minutes to apply its writes."""
+    assert following_cost.compare(sites)["equal_shares"] >= 0.95

@@ -25,6 +25,7 @@ class Target:
     Attributes:
         node: The node that runs sysbench.
         holder: A database node whose certificate sysbench borrows. Any certificate of the cluster would work.
+        workload: The name of a test of sysbench, and its options.
     """
 
     stack: Stack
@@ -34,13 +35,14 @@ class Target:
     address: str
     port: int
     password: str
+    workload: str = "oltp_read_write --tables=2 --table-size=1000 --threads=4"
 
     def words(self) -> str:
         """Return the sysbench command line without its last word, such as `run` or `prepare`."""
         return (
-            f"sysbench oltp_read_write --db-driver=mysql --mysql-host={self.address} --mysql-port={self.port} "
-            f"--mysql-user=shop --mysql-password={self.password} --mysql-db=shop --mysql-ssl=on --tables=2 "
-            "--table-size=1000 --threads=4 --report-interval=1"
+            f"sysbench {self.workload} --db-driver=mysql --mysql-host={self.address} --mysql-port={self.port} "
+            f"--mysql-user=shop --mysql-password={self.password} --mysql-db=shop --mysql-ssl=on "
+            "--report-interval=1"
         )
 
 
@@ -93,7 +95,7 @@ def install(target: Target) -> None:
 
 @contextmanager
 def running(target: Target, seconds: int) -> Iterator[Bench]:
-    """Run transactions in four threads for `seconds`, or until the end of the block."""
+    """Run transactions for `seconds`, or until the end of the block."""
     command = LOOP.format(folder=FOLDER, seconds=seconds, sysbench=target.words())
     lab = target.stack.lab
     argv = lab.engine.argv(

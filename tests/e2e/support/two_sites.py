@@ -1,10 +1,9 @@
 """A lab with a database at two sites, and clients that write to it."""
 
-import os
 import random
 import re
 import time
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing, contextmanager
 from pathlib import Path
@@ -101,36 +100,6 @@ class TwoSites:
         """Compare the ledger with all nodes of both sites."""
         self.settle()
         return verdict(ledger.records(), self.rows(ledger.table, *NAMES), ledger.ended)
-
-    @contextmanager
-    def without_applying(self) -> Iterator[Callable[[bool], None]]:
-        """Stop the replication to `west`. Yield a function that starts or stops only the receiving of changes."""
-        receiver = self.state()["receiver"]
-        words = "{} REPLICA {} FOR CHANNEL 'site'" if self.engine == "mysql" else "{} SLAVE 'site' {}"
-
-        def receive(is_on: bool) -> None:
-            self.sql(receiver, words.format("START", "IO_THREAD") if is_on else words.format("STOP", ""))
-            time.sleep(3)  # it first fetches what it has missed
-            senders = (
-                "SELECT 1 FROM information_schema.processlist WHERE command LIKE 'Binlog Dump%' AND host LIKE"
-            )
-            address = self.stack.workspace.inventory.host(receiver).address
-            assert not is_on or any(self.sql(node, f"{senders} '{address}:%'") for node in self.data_nodes["east"])
-
-        for node in self.data_nodes["west"]:
-            self.stack.peek.run(node, ["systemctl", "stop", "cluster-sites"])
-        try:
-            receive(False)
-            yield receive
-        finally:
-            for node in self.data_nodes["west"]:
-                self.stack.peek.run(node, ["systemctl", "start", "cluster-sites"])
-
-    def processor_seconds(self, site: str) -> dict[str, float]:
-        """Return the processor time that each database server of a site has used."""
-        words = ["sh", "-c", "cut -d ' ' -f 14,15 /proc/$(pgrep -ox 'mariadbd|mysqld')/stat"]
-        ticks = {node: self.stack.peek.run(node, words).stdout.split() for node in self.data_nodes[site]}
-        return {node: sum(map(int, each)) / os.sysconf("SC_CLK_TCK") for node, each in ticks.items()}
 
     def kill(self, site: str) -> None:
         """Cut the power of all nodes of a site."""

@@ -1,0 +1,158 @@
+"""How much of its throughput the active site loses because another site follows it.
+
+The nodes of a lab share the processors, so there are two measurements. With `equal_shares`, each node of the
+active site has a fixed share of a processor, like a slow machine of its own. With `one_core`, its servers compete
+for one core, so every instruction of the sender reduces the throughput.
+
+The following site receives the changes without applying them, which makes no difference to the sender.
+"""
+
+import os
+import subprocess
+import time
+from collections.abc import Iterator
+from contextlib import contextmanager
+from statistics import median
+
+from . import sysbench
+from .command import wait_for
+from .data_tier import WRITERS
+from .two_sites import TwoSites
+
+ROUNDS, SECONDS = 16, 1.5
+PERIOD, SHARE = 10_000, 0.4  # in each period of this many microseconds, a node may use this share of a processor
+WORKLOAD = f"oltp_insert --tables=1 --table-size=1000 --threads={WRITERS}"  # one row in each transaction
+COUNT = "SELECT UNIX_TIMESTAMP(NOW(6)); SHOW GLOBAL STATUS LIKE 'Com_insert';"
+SENDERS = "SELECT state FROM information_schema.processlist WHERE command LIKE 'Binlog Dump%' AND host LIKE '{}:%'"
+PIN = "for pid in $({processes}); do taskset -apc {cores} $pid; done"
+ALL, SERVERS = "ps -eo pid=", "pgrep -x 'mariadbd|mysqld'"
+
+
+def compare(sites: TwoSites) -> dict[str, float]:
+    """Return the throughput of `east` while `west` follows, divided by its throughput alone, by measurement."""
+    stack, state = sites.stack, sites.state()
+    primary, receiver = stack.status()["databases"]["main"]["primary"], state["receiver"]
+    client = next(node for node in sites.data_nodes["east"] if node not in (primary, state["source"]))
+    address = stack.workspace.host(primary).address
+    target = sysbench.Target(stack, client, client, "main", address, 3306, sites.password, WORKLOAD)
+    sysbench.install(target)
+    print(f"{primary} takes the writes of {client}; {state['source']} sends them to {receiver}")
+    found = {}
+    with without_backups(sites), without_applying(sites, receiver), sysbench.running(target, 900):
+        for limit in (equal_shares, one_core):
+            with limit(sites):
+                time.sleep(3)
+                found[limit.__name__] = ratio(sites, primary, receiver, limit.__name__)
+    return found
+
+
+def ratio(sites: TwoSites, primary: str, receiver: str, name: str) -> float:
+    """Print and return the median ratio of many rounds. The order ABBA cancels changes of the machine's speed."""
+    rounds = []
+    follow(sites, receiver)
+    for _ in range(ROUNDS):
+        first = rate(sites, primary)
+        sites.sql(receiver, statement(sites, "STOP", "IO_THREAD"))
+        time.sleep(0.3)  # the sender ends at its next write
+        alone = rate(sites, primary) + rate(sites, primary)
+        follow(sites, receiver)
+        rounds.append(((first + rate(sites, primary)) / 2, alone / 2))
+    ratios = sorted(followed / alone for followed, alone in rounds)
+    followed, alone = (median(each) for each in zip(*rounds, strict=True))
+    print(
+        f"cost of following, {name}: {followed:.0f} writes per second, {alone:.0f} alone; median ratio "
+        f"{median(ratios):.3f}, middle half {ratios[ROUNDS // 4]:.3f} to {ratios[-1 - ROUNDS // 4]:.3f}"
+    )
+    return median(ratios)
+
+
+def rate(sites: TwoSites, primary: str) -> float:
+    """Return the writes per second that the primary executes now."""
+    began, _, before, ended, _, after = sites.sql(primary, f"{COUNT} DO SLEEP({SECONDS}); {COUNT}").split()
+    return (int(after) - int(before)) / (float(ended) - float(began))
+
+
+def statement(sites: TwoSites, verb: str, thread: str = "") -> str:
+    """Return the statement that starts or stops the replication between the sites, or one of its threads."""
+    if sites.engine == "mysql":
+        return f"{verb} REPLICA {thread} FOR CHANNEL 'site'"
+    return f"{verb} SLAVE 'site' {thread}"
+
+
+def follow(sites: TwoSites, receiver: str) -> None:
+    """Let the receiver fetch changes, and wait until the active site has sent all that it missed."""
+    sites.sql(receiver, statement(sites, "START", "IO_THREAD"))
+    query = SENDERS.format(sites.stack.workspace.host(receiver).address)
+
+    def has_caught_up() -> bool:
+        return any("has sent all binlog" in sites.sql(node, query) for node in sites.data_nodes["east"])
+
+    wait_for("the receiver to catch up", has_caught_up, 60, every=0.2)
+
+
+@contextmanager
+def without_backups(sites: TwoSites) -> Iterator[None]:
+    """Stop the backups, because their bursts of work would hide the difference."""
+    sites.stack.on("witness1", "systemctl stop cluster-backup.target 'cluster-backup*.service'", 120)
+    try:
+        yield
+    finally:
+        sites.stack.on("witness1", "systemctl start cluster-backup.target")
+
+
+@contextmanager
+def without_applying(sites: TwoSites, receiver: str) -> Iterator[None]:
+    """Keep `west` from applying changes, and stop the service that would repair this."""
+    for node in sites.data_nodes["west"]:
+        sites.stack.on(node, "systemctl stop cluster-sites")
+    try:
+        sites.sql(receiver, statement(sites, "STOP"))
+        if sites.engine == "mariadb":  # with both threads stopped, it would fetch all changes again at each start
+            sites.sql(receiver, "CHANGE MASTER 'site' TO MASTER_DELAY = 3600; START SLAVE 'site'")
+        yield
+    finally:
+        sites.sql(receiver, statement(sites, "STOP"))
+        for node in sites.data_nodes["west"]:
+            sites.stack.on(node, "systemctl start cluster-sites")
+
+
+@contextmanager
+def equal_shares(sites: TwoSites) -> Iterator[None]:
+    """Limit each node of `east` to the same share of a processor."""
+    lab = sites.stack.lab
+
+    def allow(share: float) -> None:
+        for node in sites.data_nodes["east"]:
+            limits = (f"--cpu-period={PERIOD}", f"--cpu-quota={round(share * PERIOD)}")
+            subprocess.run(
+                lab.engine.argv("update", *limits, f"{lab.name}-{node}"), check=True, capture_output=True
+            )
+
+    try:
+        allow(SHARE)
+        yield
+    finally:
+        allow(os.cpu_count() or 1)
+
+
+@contextmanager
+def one_core(sites: TwoSites) -> Iterator[None]:
+    """Give the database servers of `east` one core, and all other processes of the lab the other cores."""
+    own, *others = cores = os.sched_getaffinity(0)
+    nodes = sites.stack.workspace.topology.nodes
+
+    def pin(node: str, processes: str, allowed: list[int]) -> None:
+        command = PIN.format(processes=processes, cores=",".join(map(str, allowed)))
+        sites.stack.peek.run(node, ["sh", "-c", command])
+
+    try:
+        os.sched_setaffinity(0, others)
+        for node in nodes:
+            pin(node, ALL, others)
+        for node in sites.data_nodes["east"]:
+            pin(node, SERVERS, [own])
+        yield
+    finally:
+        os.sched_setaffinity(0, cores)
+        for node in nodes:
+            pin(node, ALL, [own, *others])
