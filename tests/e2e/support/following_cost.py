@@ -31,7 +31,8 @@ ALL, SERVERS = "ps -eo pid=", "pgrep -x 'mariadbd|mysqld'"
 def compare(sites: TwoSites) -> dict[str, float]:
     """Return the throughput of `east` while `west` follows, divided by its throughput alone, by measurement."""
     stack, state = sites.stack, sites.state()
-    primary, receiver = stack.status()["databases"]["main"]["primary"], state["receiver"]
+    receiver = state["receiver"]
+    primary = stack.status()["databases"]["main"]["primary"] or "east1"  # Galera has none before its first client
     client = next(node for node in sites.data_nodes["east"] if node not in (primary, state["source"]))
     address = stack.workspace.host(primary).address
     target = sysbench.Target(stack, client, client, "main", address, 3306, sites.password, WORKLOAD)
