@@ -10,12 +10,15 @@ from cluster_cli.contract.service import Cluster, Role, Service
 from cluster_cli.contract.status import Answers, Status
 from cluster_cli.topology.addresses import address_texts
 from cluster_cli.topology.by_node import balancer_of
+from cluster_cli.topology.fields import is_address
 from cluster_cli.topology.load_balancers import LoadBalancer, VirtualIp
 from cluster_cli.topology.model import Topology
+from cluster_cli.topology.servers import Server
 from cluster_cli.topology.virtual_ips import prefix_length, virtual_router_id, vrrp_network
 
 TOP_PRIORITY = 150  # RFC 5798 section 5.2.4: 255 is for the address's owner, 100 the default of a backup
 DRAINED_DIVISOR = 12  # scales the priorities of drained nodes to between 3 and 14; other nodes have at least 15
+WATCH = "cluster-vip-watch"
 
 
 def keepalived_vars(topology: Topology, name: str) -> dict[str, Any]:
@@ -39,6 +42,7 @@ def keepalived_vars(topology: Topology, name: str) -> dict[str, Any]:
         "keepalived_service": balancer.engine,
         "keepalived_check_url": f"http://127.0.0.1:{balancer.stats.port}/healthz",
         **servers_check_vars(topology, balancer, name),
+        "keepalived_watch": watch_vars(topology, balancer, name),
         **({"keepalived_notify": balancer.vrrp.notify} if balancer.vrrp.notify else {}),
         **({"keepalived_extra_config": balancer.vrrp.config} if balancer.vrrp.config else {}),
     }
@@ -61,6 +65,32 @@ def servers_check_vars(topology: Topology, balancer: LoadBalancer, name: str) ->
         ],
         "keepalived_servers_patience": ceil(detected / 1000) + 1,
     }
+
+
+def watch_vars(topology: Topology, balancer: LoadBalancer, name: str) -> dict[str, Any]:
+    """Return the ports that a node probes to notice that its load balancer hangs, or that its network fails."""
+    port, address_of = balancer.stats.port, address_texts(topology, "management")
+    return {
+        "local": f"127.0.0.1:{port}",
+        "peers": [f"{address_of[each]}:{port}" for each in balancer.nodes if each != name],
+        "servers": checked_servers(topology, balancer),
+    }
+
+
+def checked_servers(topology: Topology, balancer: LoadBalancer) -> list[str]:
+    """Return the address and the port of the health check of each backend server.
+
+    The result is empty if a server has no health check, or has a name instead of an address. It cannot be probed
+    then, and a node must not give up its virtual IPs while it might still reach a server.
+    """
+    address_of, found = address_texts(topology, "cluster"), []
+    for backend in balancer.backends.values():
+        for server in (*(Server(node=node) for node in backend.nodes), *backend.servers.values()):
+            address = address_of[server.node] if server.node else server.address or ""
+            if backend.check_type == "none" or not is_address(address):
+                return []
+            found.append(f"{address}:{backend.check.port or server.port or backend.port}")
+    return list(dict.fromkeys(found))
 
 
 def instance(topology: Topology, balancer: LoadBalancer, name: str, vip: VirtualIp, node: str) -> dict[str, Any]:
@@ -101,7 +131,7 @@ def priority(balancer: LoadBalancer, vip: VirtualIp, name: str, *, drained: bool
 def on_node(cluster: Cluster, node: str) -> Iterator[Role]:
     """Yield the role for nodes that can hold a virtual IP."""
     if variables := keepalived_vars(cluster.topology, node):
-        yield Role("keepalived", variables, ("keepalived",), ("keepalived",))
+        yield Role("keepalived", variables, ("keepalived",), ("keepalived", WATCH))
 
 
 def operable(topology: Topology, node: str) -> list[RestartableUnit]:
@@ -147,6 +177,7 @@ KEEPALIVED = Service(
     roles=("keepalived",),
     on_node=on_node,
     operable=operable,
+    stop_if_removed=(WATCH,),
     status=(
         Status(
             "virtual_ips",

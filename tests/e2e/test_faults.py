@@ -1,11 +1,14 @@
 """Interruptions that clients see when nodes and services fail."""
 
 import statistics
+import time
+
+import pytest
 
 from .conftest import Stack
 from .support.client import get
 from .support.command import cluster, wait_for
-from .support.data_tier import DRILL
+from .support.data_tier import DRILL, only_in_drills
 from .support.drills import drill
 from .support.faults import injected, kill_holder, kill_server, reload, silence
 
@@ -28,6 +31,25 @@ def test_the_virtual_ip_leaves_a_stopped_balancer(stack: Stack) -> None:
     stack.on(holder, "systemctl start haproxy")
     print(f"haproxy stopped: silent for {gap * 1000:.0f} ms")
     assert gap < FAILOVER_SECONDS
+
+
+@pytest.mark.parametrize(
+    ("fault", "reason"),
+    [
+        ("process-frozen", "hangs"),
+        ("node-deaf", "reaches no"),
+        pytest.param("packets-lost", "loses", marks=only_in_drills),
+    ],
+)
+def test_the_virtual_ip_leaves_a_node_that_cannot_serve(stack: Stack, fault: str, reason: str) -> None:
+    """Each case takes five seconds. No other test runs cluster-vip-watch.service with a real fault."""
+    stack.settle()
+    journal = f"journalctl -q -u cluster-vip-watch --since @{int(time.time())}"
+    with injected(stack, f"load-balancer/edge/{fault}", "lb1"):
+        wait_for("lb1 to give the address up", lambda: VIP not in stack.on("lb1", "ip address"), 10, every=0.2)
+        assert reason in stack.on("lb1", journal)
+        wait_for("lb2 to hold the address", lambda: VIP in stack.on("lb2", "ip address"), 10, every=0.2)
+    wait_for("the address to return", lambda: VIP in stack.on("lb1", "ip address"), 60, every=0.2)
 
 
 def test_split_brain_is_seen_and_heals(stack: Stack) -> None:

@@ -270,7 +270,8 @@ def test_a_balancer_removed_from_the_topology_gets_no_clients(stack: Stack) -> N
         assert {"-keepalived", "-haproxy"} <= set(planned.split()), planned
         done = cluster("up", stack.folder, *only, "--no-verify")
         assert done.code == 0, done
-        assert set(stack.on("lb1", "systemctl is-active keepalived haproxy || true").split()) == {"inactive"}
+        states = stack.on("lb1", "systemctl is-active keepalived cluster-vip-watch haproxy || true")
+        assert set(states.split()) == {"inactive"}
         wait_for("lb2 to hold the virtual IP", lambda: stack.holder(address) == "lb2", 5, every=0.2)
         again = cluster("up", stack.folder, *only, "--no-verify", "-o", "json")
         assert again.json["changed"] == 0

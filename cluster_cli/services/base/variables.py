@@ -88,7 +88,7 @@ def allowed_units(topology: Topology, roles: Sequence[Role]) -> list[str]:
     # Former nodes of a coordination service must keep voting until they are replaced, so allow their units.
     allowed |= {f"cluster-{service.engine}@{name}" for name, service in topology.coordination.items()}
     if not topology.load_balancers:
-        allowed.add("keepalived")
+        allowed |= {"keepalived", "cluster-vip-watch"}
     if not topology.load_balancers or {"haproxy", "nginx"} & names:
         allowed |= {"haproxy", "nginx"}
     if not topology.web or "web" in names:

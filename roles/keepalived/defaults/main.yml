@@ -36,5 +36,8 @@ keepalived_servers_peers: []
 # for all nodes to notice that servers have failed.
 keepalived_servers_patience: 4
 
+# What cluster-vip-watch.service probes. meta/argument_specs.yml describes the fields. If empty, it is not installed.
+keepalived_watch: {}
+
 # Additional blocks for the end of keepalived.conf.
 keepalived_extra_config: ''

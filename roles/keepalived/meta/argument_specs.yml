@@ -82,6 +82,12 @@ argument_specs:
       keepalived_servers_patience:
         type: int
         description: Seconds after which a node without a healthy backend server gives its addresses to a node that has one.
+      keepalived_watch:
+        type: dict
+        description: >-
+          What cluster-vip-watch.service probes with TCP connections, each as ADDRESS:PORT. `local` is a port of
+          keepalived_service on this node. `peers` lists a port of each other node. `servers` lists a port of every backend
+          server; without it, the network is not watched. If empty, the service is not installed.
       keepalived_extra_config:
         type: str
         description: Additional blocks for the end of keepalived.conf.

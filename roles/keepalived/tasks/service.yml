@@ -1,4 +1,15 @@
 ---
+# This comes first, because old settings could keep keepalived in the state FAULT.
+- name: Watch the service and the network
+  cluster.core.service_config:
+    service: cluster-vip-watch
+    restart_config:
+      - "{{ __keepalived_watch_unit }}"
+      - "{{ __keepalived_watch_settings }}"
+      - "{{ __keepalived_watch_program }}"
+    canary: true
+  when: keepalived_watch | length > 0
+
 # Without preemption, the restart below would move the addresses abruptly, so hand them over first.
 - name: Prepare to hand over addresses
   ansible.builtin.command:

@@ -8,6 +8,22 @@ __keepalived_config: /etc/keepalived/keepalived.conf
 __keepalived_track_files: /run/keepalived-follow
 __keepalived_states: /run/keepalived-states
 
+__keepalived_watch_unit: /etc/systemd/system/cluster-vip-watch.service
+__keepalived_watch_program: /usr/local/lib/cluster/vip-watch
+__keepalived_watch_settings: /etc/keepalived/watch.json
+__keepalived_change_file: "{{ __keepalived_track_files }}/priority-watch"
+__keepalived_loss_file: "{{ __keepalived_track_files }}/priority-loss"
+__keepalived_watch_values:
+  service: "{{ keepalived_service }}"
+  local: "{{ keepalived_watch['local'] }}"
+  peers: "{{ keepalived_watch['peers'] | default([]) }}"
+  servers: "{{ keepalived_watch['servers'] | default([]) }}"
+  interval_ms: "{{ [keepalived_advert_ms, 100] | max }}"
+  servers_url: "{{ keepalived_servers_url }}"
+  patience: "{{ keepalived_servers_patience }}"
+  change_file: "{{ __keepalived_change_file }}"
+  loss_file: "{{ __keepalived_loss_file }}"
+
 # The interface of each address of this node.
 __keepalived_interfaces: >-
   {%- set found = {} -%}
@@ -55,6 +71,12 @@ __keepalived_helper_files: >-
                               'content': lookup('cluster.core.template', 'service-drop-in.conf.j2'),
                               'state': 'present' if service == keepalived_service else 'absent'}) -%}
   {%- endfor -%}
+  {%- if keepalived_watch -%}
+  {%-   set _ = files.extend([
+          {'path': __keepalived_watch_unit, 'content': lookup('cluster.core.template', 'watch.service.j2')},
+          {'path': __keepalived_watch_settings, 'content': __keepalived_watch_values | to_nice_json ~ '\n'}]
+          + lookup('cluster.core.program', 'virtual_ips.main', path=__keepalived_watch_program)) -%}
+  {%- endif -%}
   {{ files }}
 
 # The instances whose address this node must hand over, if it is the current holder. The list is empty if the advertisement

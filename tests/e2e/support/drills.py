@@ -6,8 +6,6 @@ import time
 from contextlib import suppress
 from pathlib import Path
 
-import pytest
-
 from cluster_cli.operations.drills.undo import ACCOUNT, SCHEMA, TIMER
 from cluster_node.drill.delay import DETOUR
 from cluster_node.drill.fault import FOLDER
@@ -29,10 +27,6 @@ ROWS = (
     f"systemctl is-active {TIMER}.timer | grep -x active; mariadb -BN -e \"SHOW DATABASES LIKE '{SCHEMA}'; "
     f"SELECT user FROM mysql.user WHERE user = '{ACCOUNT}'\" 2>&1; true"
 )
-# These drills exceed the default limit of failed requests: see "Drills" in docs/explanation/figures.md.
-KNOWN_MISSES = {
-    f"load-balancer/edge/{fault}" for fault in ("node-deaf", "node-mute", "process-frozen", "packets-lost")
-}
 
 
 def drill(stack: Stack, *words: str, seconds: float = 1800) -> Done:
@@ -46,13 +40,10 @@ def drill(stack: Stack, *words: str, seconds: float = 1800) -> Done:
 
 
 def meet_the_objectives(done: Done) -> None:
-    """Fail unless all drills have passed. If the only failures are KNOWN_MISSES, mark the test as xfail."""
+    """Fail unless all drills have passed."""
     rows = done.json["drills"]
-    assert {row["verdict"] for row in rows} <= {"passed", "failed"}, done
-    misses = [(row["drill"], reason) for row in rows for reason in row["reasons"]]
-    assert not [(name, why) for name, why in misses if name not in KNOWN_MISSES or "of requests failed" not in why]
-    if misses:
-        pytest.xfail(f"too many requests failed in {', '.join(sorted({name for name, _ in misses}))}")
+    assert [(row["drill"], row["verdict"], row["reasons"]) for row in rows if row["verdict"] != "passed"] == []
+    assert done.code == 0, done
 
 
 def kill_drill(stack: Stack, name: str, since: str, moment: float) -> None:

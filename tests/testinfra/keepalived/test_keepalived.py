@@ -11,6 +11,8 @@ import units
 
 COLLECT = {
     "sandbox": sandbox.ask("keepalived"),
+    "watch": units.state("cluster-vip-watch"),
+    "watch sandbox": sandbox.ask("cluster-vip-watch"),
     "scripts run as": "ps -o user:32= -p \"$(pgrep -f '/keepalived/[n]otify ' | paste -sd,)\"",
     "service": units.state("keepalived"),
     "config": "/usr/local/lib/keepalived/check-config /etc/keepalived/keepalived.conf",
@@ -24,6 +26,13 @@ COLLECT = {
 
 def test_service_runs_and_starts_at_boot(observed):
     assert observed["service"].stdout.split() == ["active", "enabled"]
+
+
+def test_the_service_and_the_network_are_watched(node, observed):
+    if not node.vars.get("keepalived_watch"):
+        pytest.skip("nothing is watched on this node")
+    assert observed["watch"].stdout.split() == ["active", "enabled"]
+    sandbox.is_limited(observed["watch sandbox"], 2.0)
 
 
 def test_configuration_on_disk_is_valid(observed):
