@@ -13,7 +13,7 @@ import pymysql
 import pytest
 
 from .support import machines
-from .support.client import Poller
+from .support.client import POLL_SECONDS, Load
 from .support.command import cluster, wait_for
 from .support.data_tier import only_in_drills
 from .support.in_use import SET_UPS, SHARED, SetUp
@@ -60,24 +60,15 @@ def starts(found: Machines, set_up: SetUp) -> dict[str, str]:
     return {name: str(found.run(name, f"{show} {' '.join(units)}").stdout) for name, units in set_up.units.items()}
 
 
-class Writer(Poller):
-    """Writes a row every 10 ms to a database, each over a new connection without TLS."""
-
-    def ask(self) -> bool:
-        """Write a row."""
-        try:
-            with pymysql.connect(
-                host=self.address,
-                user="shop",
-                password="shop",
-                database="shop",
-                connect_timeout=1,
-                autocommit=True,
-                ssl_disabled=True,
-            ) as connection:
-                return bool(connection.cursor().execute("INSERT INTO orders (text) VALUES ('one')"))
-        except pymysql.MySQLError as error:
-            raise OSError(str(error)) from error
+def write_row(address: str, timeout: float) -> tuple[int, str]:
+    """Write a row over a new connection without TLS, and return the status of a successful request."""
+    account = {"user": "shop", "password": "shop", "database": "shop", "ssl_disabled": True}
+    try:
+        with pymysql.connect(host=address, connect_timeout=min(timeout, 1), autocommit=True, **account) as opened:
+            opened.cursor().execute("INSERT INTO orders (text) VALUES ('one')")
+    except pymysql.MySQLError as error:
+        raise OSError(str(error)) from error
+    return 200, ""
 
 
 @pytest.fixture
@@ -100,19 +91,19 @@ def take_over(found: Machines, set_up: SetUp, folder: Path, *options: str) -> No
         "".join(SSH.format(name=name, address=each, key=found.key) for name, each in found.addresses.items())
     )
     before, office = starts(found, set_up), folder / "office"
-    client = Writer if set_up.database else Poller
-    with client(address_of(found, set_up.address)) as clients:
-        wait_for("the first answers", lambda: len(clients.good) > 10, 30)
-        began = clients.good[-1]
+    request = {"get": write_row} if set_up.database else {"patience": 0.1}  # a long wait would add to the gap
+    with Load(address_of(found, set_up.address), 1, POLL_SECONDS, **request) as clients:
+        wait_for("the first answers", lambda: len(clients.moments) > 10, 30)
+        began = clients.moments[-1]
         adopted = cluster("adopt", "-C", office, "-F", config, *found.addresses)
         assert adopted.code == 0, adopted
         print(adopted.out)
         first = cluster("up", office, "--replace-services", *options)
         assert first.code == 0, first
         if set_up.database:
-            assert_replicated(found, len(clients.good))
+            assert_replicated(found, len(clients.moments))
     gap = clients.gap(began)
-    seen = f"{len(clients.good)} answers, {clients.failed} failures, longest gap {gap:.2f} s"
+    seen = f"{len(clients.moments)} answers, {len(clients.bad)} failures, longest gap {gap:.2f} s"
     print(f"{seen}; the first run took {first.seconds:.0f} s")
     assert gap < RELOAD_SECONDS
     assert starts(found, set_up) == before
@@ -120,7 +111,7 @@ def take_over(found: Machines, set_up: SetUp, folder: Path, *options: str) -> No
     assert json.loads(again.out)["changed"] == 0, again
     if set_up.database:
         wait_for("the same rows on all machines", lambda: len(rows(found)) == 1, 30)
-        assert rows(found).pop() >= len(clients.good)
+        assert rows(found).pop() >= len(clients.moments)
 
 
 def assert_replicated(found: Machines, written: int) -> None:

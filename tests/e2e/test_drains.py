@@ -9,7 +9,7 @@ from dataclasses import dataclass, field
 import pytest
 
 from .conftest import Stack, running
-from .support.client import Load, get
+from .support.client import Load
 from .support.command import cluster
 from .support.data_tier import only_in_drills
 
@@ -101,7 +101,7 @@ def test_no_request_fails_when_the_address_moves(pair: Stack) -> None:
     engine = pair.workspace.topology.load_balancers["edge"].engine
     pair.settle()
     with (
-        Load(ADDRESS, clients=4, get=get, pause=0.1) as short,
+        Load(ADDRESS, clients=4, pause=0.1) as short,
         Load(ADDRESS, clients=4, get=slow_get, pause=0.01) as slow,
         Load(ADDRESS, clients=1, get=Persistent().get, pause=0.1) as persistent,
     ):

@@ -22,6 +22,7 @@ from .support.drills import FAULT
 pytestmark = only_in_drills
 
 PACKAGES = (
+    "apparmor",
     "chrony",
     "libpam-passwdqc",
     "locales",

@@ -92,6 +92,11 @@ def client_context(stack: Stack) -> ssl.SSLContext:
     return trusting(cluster("certs", "authority", "-C", stack.folder).out)
 
 
+def secure_shop(stack: Stack) -> Secure:
+    """Return the TLS settings for clients of the shop."""
+    return Secure(cluster("certs", "authority", "-C", stack.folder).out, "shop.example.com")
+
+
 def serial(context: ssl.SSLContext, address: str, port: int, name: str) -> str:
     """Return the serial number of the server's certificate. Raises an error if the client does not trust it."""
     with (
@@ -131,8 +136,8 @@ def test_renewals_under_load_fail_no_request(tls: Stack) -> None:
     """The certificates of haproxy and nginx are renewed by the same command."""
     context = client_context(tls)
     before = {address: serial(context, address, 443, "shop.example.com") for address in (LB1, LB2)}
-    ask = Secure(context, "shop.example.com").get
-    with Load(LB1, clients=2, get=ask, pause=0.01) as haproxy, Load(LB2, clients=2, get=ask, pause=0.01) as nginx:
+    shop = secure_shop(tls)
+    with Load(LB1, 2, pause=0.01, tls=shop) as haproxy, Load(LB2, 2, pause=0.01, tls=shop) as nginx:
         for _ in range(RENEWALS):
             done = cluster("certs", "renew", "-C", tls.folder, "--force", "-o", "json")
             assert done.code == 0, done
@@ -145,7 +150,7 @@ def test_renewals_under_load_fail_no_request(tls: Stack) -> None:
 
 
 def test_a_killed_server_behind_nginx_fails_no_request(tls: Stack) -> None:
-    load = kill_server(tls, LB2, "web2", Secure(client_context(tls), "shop.example.com").get)
+    load = kill_server(tls, LB2, "web2", secure_shop(tls))
     assert load.good["web1"] > 50
     assert not load.bad
 

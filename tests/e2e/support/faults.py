@@ -12,7 +12,7 @@ from cluster_node.drill.verdict import OK
 from cluster_node.drill.web import WebClients
 
 from ..conftest import Stack
-from .client import POLL_SECONDS, Load, get
+from .client import POLL_SECONDS, Load, Secure
 from .command import wait_for
 
 RELOADS = 4
@@ -70,10 +70,10 @@ def silences(addresses: Sequence[str], fault: Callable[[], object]) -> list[floa
     return [max(after - before for before, after in pairwise(moments)) for moments in since]
 
 
-def kill_server(stack: Stack, address: str, name: str, ask: Callable[..., tuple[int, str]] = get) -> Load:
+def kill_server(stack: Stack, address: str, name: str, tls: Secure | None = None) -> Load:
     """Cut the power of a web server under load, start it again, and return the results of the clients."""
     stack.settle()
-    with Load(address, get=ask) as load:
+    with Load(address, tls=tls) as load:
         load.run(1.0)
         stack.lab.kill(name)
         load.run(4.0)
