@@ -66,7 +66,7 @@ class Network:
         return is_silent and (self.is_isolated or self.servers_answer)
 
     def _check_servers(self) -> None:
-        """Probe some servers now and then. If they never answer, their silence says nothing about this node."""
+        """Probe some servers now and then. The node can only count as isolated if they usually answer."""
         if any(probe.answered for probe in (*self.checks, *self.to_servers)):
             self.servers_answer = True
         elif self.rounds % CHECK_EVERY == REMEMBERED:

@@ -37,7 +37,7 @@ class Priority:
 
     @property
     def is_lossy(self) -> bool:
-        """Return whether the node has lost packets recently. It then ranks just above nodes that cannot serve."""
+        """Return whether the node has lost packets recently. Its priority is then almost the lowest."""
         return self.lossy_rounds > 0
 
     def next_round(self, network: str, service: str) -> None:
