@@ -13,7 +13,6 @@ from cluster_cli.topology.by_node import balancer_of
 from cluster_cli.topology.fields import is_address
 from cluster_cli.topology.load_balancers import LoadBalancer, VirtualIp
 from cluster_cli.topology.model import Topology
-from cluster_cli.topology.servers import Server
 from cluster_cli.topology.virtual_ips import prefix_length, virtual_router_id, vrrp_network
 
 TOP_PRIORITY = 150  # RFC 5798 section 5.2.4: 255 is for the address's owner, 100 the default of a backup
@@ -85,7 +84,7 @@ def checked_servers(topology: Topology, balancer: LoadBalancer) -> list[str]:
     """
     address_of, found = address_texts(topology, "cluster"), []
     for backend in balancer.backends.values():
-        for server in (*(Server(node=node) for node in backend.nodes), *backend.servers.values()):
+        for server in backend.all_servers.values():
             address = address_of[server.node] if server.node else server.address or ""
             if backend.check_type == "none" or not is_address(address):
                 return []

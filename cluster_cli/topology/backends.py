@@ -99,6 +99,11 @@ class Backend(Model):
         return (*self.nodes, *(name for name in self.servers if name not in self.nodes))
 
     @property
+    def all_servers(self) -> dict[str, Server]:
+        """Return the servers by name: those of `nodes`, then those of `servers`."""
+        return {name: Server(node=name) for name in self.nodes} | dict(self.servers)
+
+    @property
     def node_ports(self) -> tuple[tuple[str, int], ...]:
         """Return the node and port of each server in the cluster."""
         further = ((server.node, server.port or self.port) for server in self.servers.values() if server.node)

@@ -5,7 +5,7 @@ from dataclasses import dataclass
 
 from cluster_cli.base.haproxy import requests_by_server
 from cluster_cli.base.outcome import Outcome
-from cluster_cli.services.load_balancer.backend_variables import all_servers, weight
+from cluster_cli.services.load_balancer.backend_variables import weight
 from cluster_cli.topology.backends import Backend
 from cluster_cli.topology.model import Topology
 
@@ -58,7 +58,7 @@ def by_weight(topology: Topology, backend: Backend) -> Mapping[str, float]:
         return {}
     weights = {
         name: 0 if name in backend.backup else weight(topology, server)
-        for name, server in all_servers(backend).items()
+        for name, server in backend.all_servers.items()
     }
     total = sum(weights.values())
     return {name: round(100 * each / total, 1) for name, each in weights.items()} if total else {}

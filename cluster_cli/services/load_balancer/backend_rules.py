@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator
 
-from cluster_cli.services.load_balancer.backend_variables import all_servers, is_drained, names_in_hosts, weight
+from cluster_cli.services.load_balancer.backend_variables import is_drained, names_in_hosts, weight
 from cluster_cli.topology.backends import Backend
 from cluster_cli.topology.fields import is_address
 from cluster_cli.topology.model import Topology
@@ -46,7 +46,7 @@ def backups_are_servers(topology: Topology) -> Iterator[Problem]:
 def backends_have_weight(topology: Topology) -> Iterator[Problem]:
     """Report backends whose servers are all drained, or have weight 0."""
     for path, _, backend in backends(topology):
-        servers = all_servers(backend).values()
+        servers = backend.all_servers.values()
         known = [each for each in servers if not each.node or each.node in topology.nodes]
         if not known or len(known) < len(servers) or any(weight(topology, each) for each in known):
             continue

@@ -104,13 +104,8 @@ def servers_vars(topology: Topology, backend: Backend) -> list[dict[str, Any]]:
             **share(topology, backend, name, server),
             **({"options": server.options} if server.options else {}),
         }
-        for name, server in all_servers(backend).items()
+        for name, server in backend.all_servers.items()
     ]
-
-
-def all_servers(backend: Backend) -> dict[str, Server]:
-    """Return the servers of a backend by name: those of `nodes`, then those of `servers`."""
-    return {name: Server(node=name) for name in backend.nodes} | dict(backend.servers)
 
 
 def place(server: Server, addresses: Mapping[str, str], names: frozenset[str]) -> dict[str, Any]:

@@ -4,7 +4,7 @@ from collections.abc import Iterator
 from functools import partial
 
 from cluster_cli.contract.members import Document, Members
-from cluster_cli.services.load_balancer.backend_variables import all_servers, weight
+from cluster_cli.services.load_balancer.backend_variables import weight
 from cluster_cli.topology.load_balancers import LoadBalancer
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.servers import Server
@@ -44,7 +44,7 @@ def servers(topology: Topology, name: str, balancer: LoadBalancer) -> Iterator[M
         yield Members(
             "backend",
             key,
-            tuple(dict.fromkeys(place(server) for server in all_servers(backend).values())),
+            tuple(dict.fromkeys(place(server) for server in backend.all_servers.values())),
             needed=0 if backend.one_at_a_time else 1,
             works=partial(serves, topology, name, key),
             one_at_a_time=False,
@@ -55,7 +55,7 @@ def servers(topology: Topology, name: str, balancer: LoadBalancer) -> Iterator[M
 def serves(topology: Topology, balancer: str, key: str, document: Document, where: str) -> bool:
     """Return whether a server on the node or at the address `where` gets requests and is up."""
     rows = document["load_balancers"][balancer]["backends"][key]["servers"]
-    servers = all_servers(topology.load_balancers[balancer].backends[key])
+    servers = topology.load_balancers[balancer].backends[key].all_servers
     return any(
         rows[name]["up"] for name, server in servers.items() if place(server) == where and weight(topology, server)
     )

@@ -9,7 +9,7 @@ from cluster_cli.base.haproxy import drained_servers, haproxy_servers
 from cluster_cli.base.outcome import NOT_RUN, Outcome
 from cluster_cli.contract.host import Host
 from cluster_cli.contract.status import Answers, Status, StatusProblem
-from cluster_cli.services.load_balancer.backend_variables import all_servers, weight
+from cluster_cli.services.load_balancer.backend_variables import weight
 from cluster_cli.topology.load_balancers import LoadBalancer
 from cluster_cli.topology.model import Topology
 
@@ -152,7 +152,7 @@ def problems(topology: Topology, document: Mapping[str, Any]) -> Iterator[str | 
 def is_used(topology: Topology, balancer: str, backend: str, server: str) -> bool:
     """Return whether a server gets requests according to the topology."""
     found = topology.load_balancers[balancer].backends[backend]
-    return weight(topology, all_servers(found)[server]) > 0
+    return weight(topology, found.all_servers[server]) > 0
 
 
 STATUS = Status("load_balancers", questions, described, problems)
