@@ -9,6 +9,8 @@ rsyslog writes and reads. Killing rsyslog 8.2302 can cause three problems:
   mistake them for a record, and lose the next one.
 - rsyslog kept only in memory which records were sent but not acknowledged. So the last ones must be sent again.
 
+A full disk can also leave an empty index. It is then built again from the queue's files.
+
 Usage: log-spool FOLDER
 """
 
@@ -22,13 +24,20 @@ OBJECT = b"<Obj:1:strm:"
 FIELD = re.compile(rb"^\+(iQueueSize|iCurrFNum|iCurrOffs|strtOffs):2:\d+:(\d+):$", re.MULTILINE)
 BEGIN, END = b"<Obj:1:msg:1:\n", b">End\n.\n"
 PROPERTY = re.compile(rb"\+\w+:\d+:(\d+):")
+STREAM = (
+    b"<Obj:1:strm:1:\n+iCurrFNum:2:1:0:\n+pszFName:1:%d:%s:\n+iMaxFiles:2:8:10000000:\n+bDeleteOnClose:2:1:%d:\n"
+    b"+sType:2:1:1:\n+tOperationsMode:2:1:%d:\n+tOpenMode:2:3:384:\n+iCurrOffs:2:1:0:\n+inode:2:1:0:\n"
+    b"+strtOffs:2:1:0:\n+bPrevWasNL:2:1:0:\n>End\n.\n"
+)
+HEAD = b"<OPB:1:qqueue:1:\n+iQueueSize:2:1:0:\n+tVars.disk.sizeOnDisk:2:%d:%d:\n>End\n.\n"
+READ, WRITE = 1, 2  # values of tOperationsMode
 
 
 def main() -> None:
     """Repair all queues in a directory."""
     for index in sorted(Path(sys.argv[1]).glob("*.qi")):
         try:
-            message = repair(index)
+            message = repair(index) if index.stat().st_size else rebuild(index)
         except (OSError, ValueError, KeyError) as error:  # leave the queue as it is; rsyslog tries to use it
             message = f"{index} cannot be read: {error!r}"
         if message:
@@ -57,6 +66,39 @@ def repair(index: Path) -> str:
     draft.write_bytes(OBJECT.join((head, writes, reads)))
     draft.replace(index)
     return message
+
+
+def rebuild(index: Path) -> str:
+    """Write the index of a queue whose files are all sent from the start, and return a message."""
+    files, count, rest = dict(sorted(queue_files(index).items())), 0, b""
+    for path in files.values():
+        data = path.read_bytes()
+        records, rest = complete_records(rest + data)
+        count += len(records)
+        if (kept := b"".join(records)) != data:
+            path.write_bytes(kept)
+    if not count:
+        for path in (*files.values(), index):
+            path.unlink()
+        return ""
+    name, size = index.stem.encode(), sum(path.stat().st_size for path in files.values())
+    head = with_fields(HEAD % (len(str(size)), size), iQueueSize=count)
+    end = files[max(files)].stat().st_size
+    writes = with_fields(STREAM % (len(name), name, False, WRITE), iCurrFNum=max(files), iCurrOffs=end)
+    reads = with_fields(STREAM % (len(name), name, True, READ), iCurrFNum=min(files))
+    index.write_bytes(head + writes + reads)
+    return f"{index.stem} had lost its index, so its {count} records are sent again"
+
+
+def complete_records(data: bytes) -> tuple[list[bytes], bytes]:
+    """Return the complete records in a part of a queue, and the bytes after the last one."""
+    records, done, offset = [], 0, 0
+    while (offset := data.find(BEGIN, offset)) >= 0:
+        if end := record_end(data, offset):
+            records.append(data[offset:end])
+            done = end
+        offset = end or offset + 1
+    return records, data[done:]
 
 
 def fields(text: bytes) -> dict[bytes, int]:

@@ -95,6 +95,21 @@ def test_no_line_is_lost_while_receivers_and_senders_fail(lab: Stack) -> None:
     wait_for("web1 to finish logging its lines", lambda: not streaming(lab), 60, every=0.5)
     for receiver in ("lb1", "lb2"):
         all_arrive(lab, receiver, mark, many)
+    all_queues_are_connected(lab, mark)
+
+
+def all_queues_are_connected(lab: Stack, mark: str) -> None:
+    """Send a line through each queue. An idle queue notices a lost connection only then, and retries later."""
+    nodes = lab.workspace.topology.nodes
+    for node in nodes:
+        lab.on(node, f"logger -p daemon.info {mark}-queue; logger -p authpriv.info {mark}-queue")
+    count = f"grep -rl {mark}-queue /var/log/cluster | wc -l"
+    wait_for(
+        "a line from each queue on both receivers",
+        lambda: all(int(lab.on(receiver, count)) >= 2 * len(nodes) for receiver in ("lb1", "lb2")),
+        ARRIVE,
+        every=0.5,
+    )
 
 
 KILLED = """for number in $(seq {0}); do {1}; sleep 2.$((RANDOM % 10)); done"""
@@ -164,6 +179,35 @@ def test_a_full_disk_of_a_receiver_loses_nothing(lab: Stack) -> None:
             "lb2",
             "systemctl stop cluster-log-receiver; umount /var/log/cluster; systemctl start cluster-log-receiver",
         )
+    lab.settle()
+
+
+@only_in_drills
+def test_a_full_disk_of_a_sender_loses_nothing(lab: Stack) -> None:
+    """The sender's queues get a small disk, which is full while a service logs."""
+    mark, many, queues = f"mark{time.time_ns()}", 2000, "/var/lib/private/cluster-log-sender"
+    mount = (
+        f"cp -a {queues} /run/queues && mount -t tmpfs -o size=32m none {queues} && cp -a /run/queues/. {queues}"
+    )
+    lab.on("web1", f"systemctl stop cluster-log-sender; {mount}; systemctl start cluster-log-sender")
+    try:
+        stream(lab, mark, many)
+        wait_for("the first log lines to reach lb1", lambda: kept(lab, "lb1", mark), 20)
+        lab.on("web1", f"dd if=/dev/zero of={queues}/filler bs=4k status=none || true")
+        journal = "journalctl -q -n 20 -u cluster-log-sender"
+        wait_for("the sender to wait for space", lambda: "is full" in lab.on("web1", journal), 30, every=0.5)
+        wait_for("web1 to finish logging its lines", lambda: not streaming(lab), 60, every=0.5)
+        assert len(kept(lab, "lb1", mark)) < many
+        lab.on("web1", f"rm {queues}/filler")
+        for receiver in ("lb1", "lb2"):
+            all_arrive(lab, receiver, mark, many)
+        this_start = "_SYSTEMD_INVOCATION_ID=$(systemctl show -P InvocationID cluster-log-sender)"
+        assert not re.search(
+            "qDeqDisk|disk queue .action|action queue", lab.on("web1", f"journalctl -q {this_start}")
+        )
+    finally:
+        unmount = f"umount {queues}; rm -r /run/queues"
+        lab.on("web1", f"systemctl stop cluster-log-sender; {unmount}; systemctl start cluster-log-sender")
     lab.settle()
 
 

@@ -1,7 +1,9 @@
 ---
 - name: Write the configuration and the unit of the sender
   cluster.core.managed_files:
-    files: "{{ __logs_sender_files + lookup('cluster.core.program', 'logs.spool', path=__logs_sender_program) }}"
+    files: >-
+      {{ __logs_sender_files + lookup('cluster.core.program', 'logs.spool', path=__logs_sender_program)
+         + lookup('cluster.core.program', 'logs.full_disk', path=__logs_full_disk_program) }}
   vars:
     __logs_sender_files:
       - path: "{{ __logs_sender_config }}"

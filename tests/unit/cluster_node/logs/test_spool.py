@@ -76,10 +76,26 @@ def test_a_file_that_starts_within_a_record_is_not_changed(tmp_path: Path) -> No
     assert positions(index.read_bytes())[2][b"iCurrOffs"] == len(rows)
 
 
+def test_an_empty_index_is_built_again_from_the_complete_records(tmp_path: Path) -> None:
+    one, two, three = record(b"one" + record(b"forged")), record(b"two"), record(b"three")
+    index = queue(tmp_path, {4: one + two[:20], 5: two[20:] + three[:30] + three + one[:25]}, b"")
+    assert "its 3 records are sent again" in spool.rebuild(index)
+    assert [path.read_bytes() for path in sorted(tmp_path.glob("q.0*"))] == [one, two + three]
+    size, writes, reads = positions(index.read_bytes())
+    assert size[b"iQueueSize"] == 3
+    assert (writes[b"iCurrFNum"], writes[b"iCurrOffs"]) == (5, len(two + three))
+    assert (reads[b"iCurrFNum"], reads[b"iCurrOffs"]) == (4, 0)
+
+
+def test_a_queue_without_an_index_and_without_records_is_removed(tmp_path: Path) -> None:
+    spool.rebuild(queue(tmp_path, {1: record(b"cut short")[:30]}, b""))
+    assert not list(tmp_path.iterdir())
+
+
 def test_an_invalid_index_is_reported(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
-    queue(tmp_path, {}, b"")
+    queue(tmp_path, {}, b"nonsense")
     monkeypatch.setattr(sys, "argv", ["log-spool", str(tmp_path)])
     spool.main()
     assert f"{tmp_path}/q.qi cannot be read" in capsys.readouterr().out
