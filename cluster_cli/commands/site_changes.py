@@ -102,13 +102,13 @@ def rejoin(site: str, clone: bool, **rest: Any) -> None:
 @cluster_option
 @output_option
 def writes(site: str, sql: bool, cluster: Path, output: str) -> None:
-    """List the writes that `cluster site rejoin` has saved from SITE, because the active site lacked them.
+    """List the writes of SITE that never reached the active site. `cluster site rejoin` saved them.
 
     Read them before you apply them: an update overwrites newer values of its row, and an insert
     fails if its key is in use by now.
 
-    For a share, the command lists the files that were replaced or deleted when SITE began to follow.
-    They include old versions of files that only the active site has changed.
+    For a share, the command lists the files that `cluster site rejoin` replaced or deleted on SITE.
+    Not every file is a lost write. Some are old versions of files that changed on the active site.
 
     \b
     cluster site writes main                                  the tables, and the number of rows

@@ -51,7 +51,7 @@ if TYPE_CHECKING:
     "--replace-services",
     is_flag=True,
     help="Replace services that are already in use on the machines, without asking. Without a terminal, the "
-    "run stops at such services unless you give this option or --yes.",
+    "run fails if it finds such a service, unless you give this option or --yes.",
 )
 @click.option(
     "--verify/--no-verify", "verifying", default=True, help="Test every node afterwards. Default: --verify."

@@ -19,7 +19,7 @@ from cluster_cli.topology.model import Topology
 from cluster_cli.topology.walks import server_certificates
 
 STAGE = "acme"
-TIGHT = timedelta(days=14)  # a failed renewal fails the run if less time is left
+TIGHT = timedelta(days=14)  # if a certificate expires sooner than this, a renewal error stops the run
 
 
 @dataclass(frozen=True)

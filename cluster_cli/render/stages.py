@@ -14,7 +14,7 @@ LAB = "lab"  # creates the nodes of a lab; `--only` accepts it in addition to th
 
 @dataclass(frozen=True)
 class Stage:
-    """A stage with a playbook of the same name, which applies roles to the nodes that have them.
+    """One step of a run. Its playbook has the same name, and applies each role to the nodes that need it.
 
     Attributes:
         title: The prefix that the names of the stage's plays must have. All stages run in one Ansible process, so
@@ -52,7 +52,7 @@ ROLES: tuple[str, ...] = tuple(role for stage in STAGES for role in stage.roles)
 def stages_for(
     groups: set[str], only: tuple[str, ...] = (), stages: Sequence[Stage] = STAGES
 ) -> tuple[Stage, ...]:
-    """Return the stages whose roles are among these groups, and the user's playbooks.
+    """Return the user's playbooks, and each stage that has a role named in `groups`.
 
     Args:
         only: The names of the stages to return; empty for all.

@@ -37,7 +37,7 @@ def run(*words: str) -> int:
 
 
 def execute(words: Sequence[str], verbs: Mapping[str, Verb], usage: str) -> int:
-    """Execute the verb on the command line. Return its exit code, or 2 if it is refused."""
+    """Run the verb that the arguments name. Return its exit code, or 2 if it is refused."""
     if not words or words[0] not in verbs:
         print(usage, file=sys.stderr)
         return USAGE

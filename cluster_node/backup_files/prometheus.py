@@ -12,7 +12,7 @@ from collections.abc import Iterable, Iterator
 
 
 def databases(paths: Iterable[str]) -> Iterator[str]:
-    """Yield the databases among these paths and the directories directly below them."""
+    """Yield each Prometheus database that is at one of these paths, or directly below one."""
     for path in paths:
         for folder in (path, *glob.glob(f"{glob.escape(path)}/*")):
             if os.path.isdir(f"{folder}/chunks_head") and os.path.isdir(f"{folder}/wal"):

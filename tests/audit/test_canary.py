@@ -65,7 +65,7 @@ class Evidence:
 
 @pytest.fixture(scope="module")
 def evidence(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Evidence]:
-    """Set up, verify, break and rotate a cluster, while processes are searched."""
+    """Set up a cluster, make a task fail, and rotate a secret. Meanwhile, search all processes for secrets."""
     scratch = tempfile.TemporaryDirectory(prefix="c-")  # a short path, because socket paths have a length limit
     found = Evidence(tmp_path_factory.mktemp("canary"), Path(scratch.name))
     (found.folder / "topology.yml").write_text(LAB)
@@ -166,7 +166,7 @@ def test_the_search_finds_planted_secrets(evidence: Evidence, tmp_path: Path) ->
 
 
 def test_a_secret_in_the_topology_is_replaced_by_its_name(evidence: Evidence) -> None:
-    """The topology contains a password. The diff and the error replace it with its name."""
+    """If the topology contains a password, the diff and the error show only the secret's name."""
     canary = evidence.secrets.get("stats_password")
     setting = f"system: {{sysctl: {{net.core.somaxconn: {canary}}}}}\n"
     (evidence.folder / "topology.yml").write_text(LAB + setting)

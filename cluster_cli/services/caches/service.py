@@ -55,7 +55,7 @@ def certificates(topology: Topology, node: str) -> Iterator[Certificate]:
         names, vips = [name for each, _ in virtual for name in each], [vip for _, each in virtual for vip in each]
         yield Certificate(cache.engine, tuple(names), tuple(vips), usage="both", group=cache.engine)
     if any(node in balancer.nodes for balancer in balancers(topology)):
-        # With a certificate, the node also gets the CA certificate that its health checks need.
+        # The health checks need the CA certificate. A node gets it with any certificate, so request one.
         yield Certificate("cache-checks", usage="client")
     yield from memcached.certificates(topology, node)
 

@@ -1,10 +1,11 @@
 ---
 grafana_address: "{{ ansible_facts['default_ipv4']['address'] }}"
 grafana_port: 3000
-# Directory with the node's certificate and key, the CA certificate, and the group that can read the key. Grafana presents the
-# node's certificate to browsers and to Prometheus.
+# Directory with the certificate and key that Grafana uses for browsers and for Prometheus.
 grafana_certificate: /etc/cluster/certificates/monitoring
+# Path of the CA certificate.
 grafana_authority: /etc/cluster/certificates/ca.pem
+# Group that can read the key.
 grafana_certificate_group: prometheus
 # Name of the cluster, and of the Grafana folder with its dashboards.
 grafana_cluster: cluster

@@ -37,7 +37,7 @@ MEGABYTES = 300
 
 
 def stranger(node):
-    """Return the result of a request without a certificate from the control machine."""
+    """Send a request from the control machine, without a client certificate. Return the result."""
     context = ssl.create_default_context()
     context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
     opener = urllib.request.build_opener(

@@ -88,6 +88,6 @@ def test_labels_in_a_summary_become_template_actions() -> None:
 
 
 def test_every_kind_of_problem_has_a_case() -> None:
-    """A problem has its own case in `health_cases`, or shares that of an alert with the same expression."""
+    """Every problem has a test case: in `health_cases`, or as an alert with the same expression."""
     cases = {name for name, _, _ in health_cases.CASES} | {case.alert for case in alert_cases.CASES}
     assert {problem.name for problem in problems(cluster_of(TOPOLOGY))} - cases == {"alert"}

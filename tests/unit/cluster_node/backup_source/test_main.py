@@ -1,4 +1,4 @@
-"""Answers to requests of backup nodes."""
+"""How a database node answers requests from backup nodes."""
 
 from typing import Any
 
