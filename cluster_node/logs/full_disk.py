@@ -8,17 +8,18 @@ Usage: log-full-disk kill FOLDER    rsyslog runs this when it cannot write
 """
 
 import os
-import shutil
+import re
 import signal
 import subprocess
 import sys
 import time
 from pathlib import Path
 
-FREE_BYTES = 4 << 20
+FREE_BYTES, FREE_FILES = 4 << 20, 100
 POSITION = "journal"  # the file with the sender's position in the journal
 REPEATED_SECONDS = 60  # how much of the journal before the error is sent again
 CURSOR = "-- cursor: "
+WRITTEN = re.compile(rb"^\+ttGenTime:2:\d+:(\d+):$", re.MULTILINE)  # the Unix time of a queued record
 
 
 def main() -> None:
@@ -44,21 +45,33 @@ def kill_sender(folder: Path) -> None:
 
 def wait_for_space(folder: Path) -> None:
     """Wait until the disk of a directory has free space. If that takes too long, systemd repeats the start."""
-    if shutil.disk_usage(folder).free < FREE_BYTES:
+    if is_full(folder):
         print(f"the disk of {folder} is full; logs are sent again when it has free space", flush=True)
-    while shutil.disk_usage(folder).free < FREE_BYTES:
+    while is_full(folder):
         time.sleep(1)
 
 
+def is_full(folder: Path) -> bool:
+    """Return whether the disk of a directory lacks space or inodes. Some file systems report no inodes at all."""
+    disk = os.statvfs(folder)
+    return disk.f_bavail * disk.f_frsize < FREE_BYTES or (disk.f_files > 0 and disk.f_favail < FREE_FILES)
+
+
+def queued_times(folder: Path) -> list[int]:
+    """Return the times of the records in the newest queue file. They are old if the sender was behind."""
+    files = sorted(folder.glob("logs_*.[0-9]*"), key=lambda path: path.stat().st_mtime)
+    return [int(each) for path in files[-1:] for each in WRITTEN.findall(path.read_bytes())]
+
+
 def restore_position(folder: Path) -> None:
-    """If the position in the journal is lost, set it to shortly before the loss.
+    """If the position in the journal is lost, set it to shortly before the last queued records.
 
     Without a position, rsyslog sends the whole journal again. That is correct only if all records are newer.
     """
     path = folder / POSITION
     if not path.exists() or path.stat().st_size:
         return
-    until = f"--until=@{path.stat().st_mtime - REPEATED_SECONDS:.0f}"
+    until = f"--until=@{min([path.stat().st_mtime, *queued_times(folder)]) - REPEATED_SECONDS:.0f}"
     words = ["journalctl", "--quiet", "--reverse", "--lines=1", "--show-cursor", until]
     lines = subprocess.run(
         words, capture_output=True, text=True, errors="replace", check=False

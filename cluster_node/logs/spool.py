@@ -62,10 +62,15 @@ def repair(index: Path) -> str:
             f"{index.stem} starts in file {min(files)}: file {first} was sent, even if rsyslog reports a loss"
         )
         reads = with_fields(reads, iCurrFNum=min(files), iCurrOffs=0, strtOffs=0)
-    draft = index.with_suffix(".new")
-    draft.write_bytes(OBJECT.join((head, writes, reads)))
-    draft.replace(index)
+    replace(index, OBJECT.join((head, writes, reads)))
     return message
+
+
+def replace(path: Path, content: bytes) -> None:
+    """Replace the content of a file in one step."""
+    draft = path.with_suffix(".new")
+    draft.write_bytes(content)
+    draft.replace(path)
 
 
 def rebuild(index: Path) -> str:
@@ -76,7 +81,7 @@ def rebuild(index: Path) -> str:
         records, rest = complete_records(rest + data)
         count += len(records)
         if (kept := b"".join(records)) != data:
-            path.write_bytes(kept)
+            replace(path, kept)
     if not count:
         for path in (*files.values(), index):
             path.unlink()
@@ -86,7 +91,7 @@ def rebuild(index: Path) -> str:
     end = files[max(files)].stat().st_size
     writes = with_fields(STREAM % (len(name), name, False, WRITE), iCurrFNum=max(files), iCurrOffs=end)
     reads = with_fields(STREAM % (len(name), name, True, READ), iCurrFNum=min(files))
-    index.write_bytes(head + writes + reads)
+    replace(index, head + writes + reads)
     return f"{index.stem} had lost its index, so its {count} records are sent again"
 
 
