@@ -21,7 +21,10 @@ BOOT_SECONDS = 300
 CABLES = {"tm": "brm", "tb1": "brb", "tb2": "brb"}  # end of the cable -> switch
 QEMU = """qemu-system-x86_64 -M q35 -accel tcg,tb-size=128 -cpu max -smp 1 -m 512
 -nodefaults -no-user-config -display none -device virtio-rng-pci"""
-SSH_OPTIONS = ("StrictHostKeyChecking=no", "UserKnownHostsFile=/dev/null", "ConnectTimeout=15", "LogLevel=ERROR")
+SSH_OPTIONS = (
+    *("StrictHostKeyChecking=no", "UserKnownHostsFile=/dev/null", "LogLevel=ERROR"),
+    *("ConnectTimeout=15", "ServerAliveInterval=10"),  # a power cut does not close connections
+)
 
 
 def missing() -> str:

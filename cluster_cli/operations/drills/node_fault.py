@@ -47,8 +47,10 @@ subprocess.run(
      *(program + "begin").split()],
     check=True,
 )
+rounds = 0
 while not os.path.exists(folder + "/begun"):
-    if subprocess.run(["systemctl", "is-active", "--quiet", unit]).returncode:
+    rounds += 1  # ask systemd only once a second, because that slows down a small machine
+    if rounds % 20 == 0 and subprocess.run(["systemctl", "is-active", "--quiet", unit]).returncode:
         said = subprocess.run(["journalctl", "-q", "-o", "cat", "-t", "python3", "-n", "1", "-u", unit],
                               capture_output=True, text=True).stdout
         raise SystemExit(said.strip() or "the fault could not be started")
