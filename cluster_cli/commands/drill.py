@@ -34,7 +34,8 @@ USUAL, LONGEST = 15, 45  # duration of a fault in seconds; it ends within a minu
     "--seconds",
     metavar="SECONDS",
     type=click.IntRange(5, LONGEST),
-    help="Duration of each fault. Default: 15, or longer if monitoring needs more time to notice the fault.",
+    help="Duration of each fault. Default: 15, or longer if monitoring needs more time to notice the fault, or "
+    "if a node must copy its data.",
 )
 @click.option(
     "--clients-on",
@@ -113,10 +114,11 @@ def command(
     seed = SystemRandom().randrange(SEEDS) if seed is None else seed
     chosen = catalogue.chosen(known, names, number, seed)
     refuse(chosen, force=force)
-    duration = seconds or min(LONGEST, max(USUAL, shortest(workspace.topology)))
+    copies = any(each.fault.needs_copy for each in chosen)
+    duration = seconds or (LONGEST if copies else min(LONGEST, max(USUAL, shortest(workspace.topology))))
     settings = Settings(duration, Random(seed), host)
-    if not force:
-        refuse_broken(workspace)
+    if copies or not force:
+        refuse_broken(workspace, can_force=not copies)
     confirm(workspace, chosen, force=force, yes=yes)
     stages = [each.name for each in chosen]
     about = stages[0] if len(stages) == 1 else f"{len(stages)} drills"

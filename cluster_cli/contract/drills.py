@@ -33,9 +33,13 @@ class DrillTarget:
         clients_wait: Whether the service tolerates the failure of all its nodes, because its clients queue their
             data until a node is back.
         data: The directory with the service's data; empty if it writes none.
+        copies_data: Whether a node that has lost this data fetches a new copy without an operator, while at
+            least two other nodes keep the data.
         configuration: The configuration file, which a drill can corrupt; empty if there is none.
         certificate: The name of the certificate that clients verify; empty if there is none.
         job: The systemd unit of a job that a drill can start and kill, such as a backup; empty if there is none.
+        key: The file with the key that the job needs; empty if there is none.
+        repository: By node, a file of the repository that each run of the job reads.
     """
 
     name: str
@@ -47,9 +51,12 @@ class DrillTarget:
     only_process: bool = False
     clients_wait: bool = False
     data: str = ""
+    copies_data: bool = False
     configuration: str = ""
     certificate: str = ""
     job: str = ""
+    key: str = ""
+    repository: Mapping[str, str] = field(default_factory=dict, hash=False)
 
     @property
     def nodes(self) -> tuple[str, ...]:

@@ -14,15 +14,13 @@ from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from typing import Any
 
-from cluster_node.base.commands import run, systemctl
 from cluster_node.base.errors import RefusedError
-from cluster_node.drill import delay, disk, files, machine, packets
+from cluster_node.drill import delay, disk, empty_disk, files, jobs, machine, packets, units
 
 FOLDER = "/run/cluster-drill"
 REQUEST = f"{FOLDER}/request.json"
 BEGUN = f"{FOLDER}/begun"  # holds the start time of the fault; the control machine waits for this file
 REFUSED = "refused: "  # prefix of the error message if the fault is not possible on this node
-JOB_SECONDS = 1.0  # how long a job works before it is killed
 Request = Mapping[str, Any]
 
 
@@ -34,47 +32,17 @@ class Fault:
     end: Callable[[Request], object]
 
 
-def signal(name: str) -> Callable[[Request], object]:
-    """Return a function that sends a signal to all processes of the units."""
-    return lambda request: run("systemctl", "kill", f"--signal={name}", *request["units"])
-
-
-def stop(request: Request) -> None:
-    """Stop the units."""
-    run("systemctl", "stop", *request["units"])
-
-
-def start(request: Request) -> None:
-    """Start the units, even if systemd has given up on them. Do not wait, as a database can start slowly."""
-    systemctl("reset-failed", *request["units"])
-    run("systemctl", "start", "--no-block", *request["units"])
-
-
-def interrupt(request: Request) -> None:
-    """Start a job, and kill it while it works. Raises RefusedError if it is already running."""
-    [job] = request["units"]
-    if systemctl("show", "--property=ActiveState", "--value", job).stdout.strip() == "activating":
-        raise RefusedError(f"{job} is running, and a drill does not end it")
-    run("systemctl", "start", "--no-block", job)
-    time.sleep(JOB_SECONDS)
-    run("systemctl", "kill", "--signal=KILL", job)
-
-
-def resume(request: Request) -> None:
-    """Resume frozen processes. Signal each unit separately, because signalling a stopped unit fails."""
-    for unit in request["units"]:
-        systemctl("kill", "--signal=CONT", unit)
-
-
 FAULTS = {
-    "freeze": Fault(signal("STOP"), resume),
-    "kill": Fault(signal("KILL"), start),
-    "interrupt": Fault(interrupt, start),
-    "stop": Fault(stop, start),
+    "freeze": Fault(units.signal("STOP"), units.resume),
+    "kill": Fault(units.signal("KILL"), units.start),
+    "interrupt": Fault(jobs.interrupt, units.start),
+    "wrong-file": Fault(jobs.run_with_wrong_file, jobs.run_with_real_file),
+    "stop": Fault(units.stop, units.start),
     "cut": Fault(packets.cut, packets.remove_tables),
     "lose": Fault(packets.lose, packets.remove_tables),
     "delay": Fault(delay.begin, delay.end),
     "fill": Fault(disk.fill, disk.check_emptied),
+    "empty": Fault(empty_disk.begin, empty_disk.end),
     "replace": Fault(files.replace, files.put_back),
     "power": Fault(machine.cut_power, machine.stay_on),
     "clock": Fault(machine.shift_clock, machine.correct_clock),

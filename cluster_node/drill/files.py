@@ -16,15 +16,20 @@ def replace(request: Mapping[str, Any]) -> None:
         files: The substitute content, by path.
         then: The command to run afterwards, as a list of arguments.
     """
-    os.makedirs(FOLDER, mode=0o755, exist_ok=True)
     for number, (path, text) in enumerate(request["files"].items()):
-        owner, draft = os.stat(path), f"{FOLDER}/{number}"
-        with open(draft, "w", encoding="utf-8") as file:
-            file.write(text)
-        os.chown(draft, owner.st_uid, owner.st_gid)
-        os.chmod(draft, owner.st_mode & 0o777)
-        run("mount", "--bind", draft, path)
+        run("mount", "--bind", substitute(path, text, str(number)), path)
     output(*request["then"], seconds=30)  # ignore a failure, because the service can reject the substitute
+
+
+def substitute(path: str, text: str, name: str) -> str:
+    """Write a file in FOLDER that has the owner and the mode of `path`, and return its path."""
+    os.makedirs(FOLDER, mode=0o755, exist_ok=True)
+    owner, draft = os.stat(path), f"{FOLDER}/{name}"
+    with open(draft, "w", encoding="utf-8") as file:
+        file.write(text)
+    os.chown(draft, owner.st_uid, owner.st_gid)
+    os.chmod(draft, owner.st_mode & 0o777)
+    return draft
 
 
 def put_back(request: Mapping[str, Any]) -> None:

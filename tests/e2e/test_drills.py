@@ -10,7 +10,7 @@ from cluster_cli.render.load import parse
 from .conftest import Stack, running
 from .support.command import cluster
 from .support.data_tier import only_in_drills
-from .support.drills import ROWS, drill, meet_the_objectives
+from .support.drills import FAULT, ROWS, drill, meet_the_objectives, remains
 
 pytestmark = only_in_drills
 
@@ -34,6 +34,16 @@ backup: {nodes: [bak1]}
 monitoring: {nodes: [lb2], interval: 5s}
 """
 DRILLS = [each.name for each in catalogue.drills(parse(TOPOLOGY)) if each.usual]
+# Web servers, the database and the cache share their nodes, so one of them is enough for faults of several nodes.
+FORCED = (
+    "load-balancer/edge/port-blocked",
+    "load-balancer/edge/certificate-expired",
+    "load-balancer/edge/two-nodes-killed",
+    "database/main/certificate-expired",
+    "database/main/two-nodes-killed",
+    "database/main/all-nodes-killed",
+    "logs/receivers/certificate-expired",
+)
 
 
 @pytest.fixture(scope="module")
@@ -47,6 +57,24 @@ def test_each_drill_meets_the_objectives(shop: Stack, name: str) -> None:
     meet_the_objectives(drill(shop, name))
 
 
+@pytest.mark.parametrize("name", FORCED)
+def test_a_fault_that_interrupts_clients_ends_and_loses_no_write(shop: Stack, name: str) -> None:
+    shop.settle()
+    [row] = drill(shop, name, "--force").json["drills"]
+    assert row["moments"]["healthy"] is not None, row["reasons"]
+    assert [reason for reason in row["reasons"] if "the objective is" not in reason] == []
+
+
+def test_a_node_without_its_data_gets_a_copy(shop: Stack) -> None:
+    meet_the_objectives(drill(shop, "database/main/data-lost", "--force"))
+
+
+def test_the_backups_are_intact_after_all_drills(shop: Stack) -> None:
+    for command in ("run", "verify"):
+        done = cluster("backup", command, "main", "-C", shop.folder)
+        assert done.code == 0, done
+
+
 @pytest.mark.parametrize("target", ["edge/shop", "database/main"])
 def test_bench_follows_the_weights_and_hardly_any_request_fails(shop: Stack, target: str) -> None:
     """Requests follow the weights, and hardly any fails during a reload or while a server is drained."""
@@ -58,5 +86,6 @@ def test_bench_follows_the_weights_and_hardly_any_request_fails(shop: Stack, tar
     assert all(abs(each["percent"] - (each["by_weight"] or each["percent"])) < 2 for each in done.json["servers"])
 
 
-def test_clients_leave_no_rows_or_accounts_behind(shop: Stack) -> None:
+def test_drills_leave_nothing_behind(shop: Stack) -> None:
+    assert not any(remains(shop, node, FAULT) for node in shop.workspace.topology.nodes)
     assert shop.on("db1", ROWS) == ""

@@ -47,10 +47,11 @@ def refuse_without_driver(topology: Topology, node: str) -> None:
         raise ClusterError(f"{node} cannot run clients of databases", why=why, hint=hint, code=Exit.USAGE)
 
 
-def refuse_broken(workspace: Workspace, what: str = "a drill") -> None:
+def refuse_broken(workspace: Workspace, what: str = "a drill", *, can_force: bool = True) -> None:
     """Raise ClusterError if the cluster already has a problem, because it might not survive a second failure.
 
-    `what` names the planned action in the message, for example "a drill".
+    `what` names the planned action in the message, for example "a drill". `can_force` says whether the message
+    offers --force.
     """
     if is_down(workspace):
         hint = f"start it: cluster up {short_path(workspace)}"
@@ -61,7 +62,8 @@ def refuse_broken(workspace: Workspace, what: str = "a drill") -> None:
         raise ClusterError(
             f"the cluster is not healthy, so {what} could interrupt it",
             why="; ".join(problems[:SHOWN]) + more,
-            hint=f"see: cluster status {short_path(workspace)}; or add --force to continue",
+            hint=f"see: cluster status {short_path(workspace)}"
+            + ("; or add --force to continue" if can_force else ""),
         )
 
 

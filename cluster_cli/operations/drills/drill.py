@@ -12,7 +12,7 @@ from cluster_cli.operations.drills.cause import Settings, cause
 from cluster_cli.operations.drills.clients import Clients
 from cluster_cli.operations.drills.database_clients import database_clients, rows_on_nodes
 from cluster_cli.operations.drills.guard import Guard, sentence
-from cluster_cli.operations.drills.job import job_problems
+from cluster_cli.operations.drills.job import job_problems, unnoticed_fault
 from cluster_cli.operations.drills.judge import Observed, judged
 from cluster_cli.operations.drills.log_clients import log_clients, records_on_receivers
 from cluster_cli.operations.drills.node_fault import FaultError, ImpossibleError
@@ -75,7 +75,8 @@ def observe(run: Run, drill: Drill, guard: Guard, settings: Settings) -> Observe
             nodes, began, ended = cause(run, drill, guard, settings)
             text = f"the fault has ended after {ended - began:.0f} s; waiting until the cluster is healthy"
             run.emit(Step(drill.name, text, keep=True))
-            failed = list(job_problems(workspace.host(nodes[0]), drill))
+            host = workspace.host(nodes[0])
+            failed = [*unnoticed_fault(host, drill, began), *job_problems(host, drill)]
             healthy, problems = repaired(run, drill.name)
         rows = records_on_receivers(workspace, records)
         clients.include(records)

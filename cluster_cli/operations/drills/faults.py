@@ -11,8 +11,8 @@ from cluster_cli.render.workspace import Workspace
 
 Request = Mapping[str, Any]
 KEEP_RUNNING = ("ssh", "cluster-firewall")  # not frozen, so that the control machine can still reach the node
+READERS = ("cluster-backup-source",)  # units that read the files of a database server
 NO_POWER = "power"  # in a lab, the container engine injects this fault
-JOB_KILLED = "backup-killed"
 VRRP = 112  # its IP protocol number (RFC 5798)
 LOST_PERCENT, DELAY = 20, 100  # share of lost packets, and delay in milliseconds
 # --no-block, because a starting database server could wait for its peers for longer than the fault lasts
@@ -49,6 +49,10 @@ class Fault:
             clients for as long as it lasts, or harms data.
         nodes: How many nodes fail, one after the other, and then stay down together. 0 means all nodes at once.
         only_this_service: Whether the node's other services keep working.
+        fails_job: Whether the service's job must report an error during the fault.
+        repeats_job: Whether the service's job is run again after the fault. The drill fails if that run fails.
+        needs_copy: Whether the node must copy all data from another node before the fault ends. Such a fault
+            needs a healthy cluster, even with --force.
         alerts: The expected alerts. If the fault lasts long enough, at least one must be pending or firing.
     """
 
@@ -60,6 +64,9 @@ class Fault:
     needs_force: str = ""
     nodes: int = 1
     only_this_service: bool = False
+    fails_job: bool = False
+    repeats_job: bool = False
+    needs_copy: bool = False
     alerts: tuple[str, ...] = ()
 
 
@@ -98,6 +105,32 @@ def expired_certificate(victim: Victim) -> Request:
     """Return the request for a certificate that was not renewed in time."""
     unit, files = victim.target.unit, expired_files(victim.workspace, victim.host, victim.target.certificate)
     return {"fault": "replace", "files": files, "units": [unit], "then": RESTART + [unit]}
+
+
+def empty_disk(victim: Victim) -> Request:
+    """Return the request for a server that starts without its data."""
+    readers = [unit for unit in READERS if unit in victim.host.units]
+    return {"fault": "empty", "path": victim.target.data, "units": [victim.target.unit], "readers": readers}
+
+
+def backup_fault(
+    name: str, what: str, file: Callable[[Victim], str], applies: Callable[[DrillTarget], object]
+) -> Fault:
+    """Return a fault in which one backup sees the wrong content in a file."""
+
+    def request(victim: Victim) -> Request:
+        return {"fault": "wrong-file", "path": file(victim), "text": NONSENSE, "units": [victim.target.job]}
+
+    return Fault(
+        name,
+        what,
+        request,
+        applies,
+        only_this_service=True,
+        fails_job=True,
+        repeats_job=True,
+        alerts=("BackupFailed",),
+    )
 
 
 SILENT = ("NodeDown",)
@@ -146,11 +179,33 @@ FAULTS = (
     process_fault("process-stopped", "is stopped", "stop", STOPPED),
     process_fault("process-frozen", "hangs", "freeze"),
     Fault(
-        JOB_KILLED,
+        "backup-killed",
         "a backup on {node} is killed, and then repeated",
         lambda victim: {"fault": "interrupt", "units": [victim.target.job]},
         applies=lambda target: target.job,
         only_this_service=True,
+        repeats_job=True,
+    ),
+    backup_fault(
+        "repository-damaged",
+        "a backup on {node} finds a damaged repository, and is then repeated",
+        lambda victim: victim.target.repository[victim.host.name],
+        applies=lambda target: set(target.repository) == set(target.nodes),
+    ),
+    backup_fault(
+        "key-wrong",
+        "a backup on {node} gets the wrong key, and is then repeated",
+        lambda victim: victim.target.key,
+        applies=lambda target: target.key,
+    ),
+    Fault(
+        "data-lost",
+        "{unit} on {node} starts without its data, and later with outdated data",
+        empty_disk,
+        applies=lambda target: target.copies_data,
+        needs_force="the node copies all data from another node into its memory",
+        only_this_service=True,
+        needs_copy=True,
     ),
     Fault(
         "configuration-broken",

@@ -1,20 +1,29 @@
-"""After a drill has killed a job, check that the job succeeds when it is repeated."""
+"""Check that a job notices a fault, and that it succeeds when it is repeated afterwards."""
 
+import time
 from collections.abc import Iterator
 
 from cluster_cli.base.attempts import attempts
 from cluster_cli.contract.host import Host
 from cluster_cli.nodes import ssh
 from cluster_cli.operations.drills.catalogue import Drill
-from cluster_cli.operations.drills.faults import JOB_KILLED
 
 SECONDS = 600.0  # shorter than LATER_SECONDS in undo.py, the time after which the test rows are removed
 STATE = "systemctl show --property=ActiveState,Job {}"  # a queued unit is inactive too, but has a systemd job
+ERRORS = "journalctl --quiet --output=cat --since=-{seconds:.0f}s UNIT={job} EXIT_STATUS=1"
+SPARE_SECONDS = 2
+
+
+def unnoticed_fault(host: Host, drill: Drill, began: float) -> Iterator[str]:
+    """Yield a reason if the job had to report an error since the Unix time `began`, but did not."""
+    job, seconds = drill.target.job, time.time() - began + SPARE_SECONDS
+    if drill.fault.fails_job and not ssh.run(host, ERRORS.format(seconds=seconds, job=job)).out.strip():
+        yield f"{host.name}: {job} reported no error during the fault; see: cluster logs -n {host.name}"
 
 
 def job_problems(host: Host, drill: Drill) -> Iterator[str]:
-    """Wait for the repeated job to end, and yield why it failed. Do nothing if the drill killed no job."""
-    if drill.fault.name != JOB_KILLED:
+    """Wait for the repeated job to end, and yield why it failed. Do nothing if the drill repeats no job."""
+    if not drill.fault.repeats_job:
         return
     job = drill.target.job
     for _ in attempts(SECONDS, every=1):

@@ -11,6 +11,7 @@ from cluster_cli.operations.drills.coverage import is_measured
 from cluster_cli.operations.drills.guard import sentence
 from cluster_cli.operations.drills.measures import measured, moments, violations
 from cluster_cli.operations.drills.result import Drilled, utc
+from cluster_cli.operations.drills.watch import WRITABLE
 from cluster_cli.runs.run import Run
 from cluster_cli.runs.verify import verify
 
@@ -64,9 +65,17 @@ def judged(run: Run, drill: Drill, seen: Observed, *, whole: bool = True) -> Dri
         unmeasured=unmeasured,
         changes=[(round(at - began, 2), name, text) for at, name, text in seen.changes],
         alerts=alerts.names,
-        reasons=[*violations(topology.slo, found), *seen.problems, *missing, *checks],
+        reasons=[*violations(topology.slo, found), *seen.problems, *missing_copy(drill, seen), *missing, *checks],
         measured=is_measured(topology, drill.target, seen.clients.names, unmeasured),
     )
+
+
+def missing_copy(drill: Drill, seen: Observed) -> Iterator[str]:
+    """Yield a reason if the node had to copy its data, but did not accept writes again before the fault ended."""
+    node = seen.nodes[0]
+    returned = (at < seen.ended for at, name, text in seen.changes if (name, text) == (node, WRITABLE))
+    if drill.fault.needs_copy and not any(returned):
+        yield f"{node} had not copied the data after {seen.ended - seen.began:.0f} s; see: cluster logs -n {node}"
 
 
 def known_alerts(run: Run, drill: Drill, began: float, ended: float) -> Noticed:

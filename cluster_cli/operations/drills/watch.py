@@ -23,6 +23,7 @@ from cluster_node.drill import state
 OPTIONS = ("ControlMaster=no", "ControlPath=none", "ConnectTimeout=3", "ServerAliveInterval=1")
 PROGRAM = sessions.importing(haproxy, Path(state.__file__).read_text("utf-8") + "\n\nmain()\n")
 PAUSE, END_SECONDS = 0.5, 5
+WRITABLE = "accepts writes"
 
 
 class Sample(NamedTuple):
@@ -115,4 +116,4 @@ def differences(before: Mapping[str, Any], after: Mapping[str, Any]) -> Iterator
         yield from (gained.format(each) for each in sorted(new - old))
         yield from (lost.format(each) for each in sorted(old - new))
     if before.get("writable") != after.get("writable"):
-        yield "accepts writes" if after.get("writable") else "accepts no writes"
+        yield WRITABLE if after.get("writable") else "accepts no writes"

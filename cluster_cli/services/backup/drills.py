@@ -1,11 +1,13 @@
 """The backups of databases as targets of `cluster drill`."""
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 
 from cluster_cli.contract.drills import DrillTarget
 from cluster_cli.contract.members import Members
 from cluster_cli.topology.database_copies import backed_up, backup_nodes_of
 from cluster_cli.topology.model import Topology
+
+KEY = "/etc/cluster/backup.key"
 
 
 def drills(topology: Topology) -> Iterator[DrillTarget]:
@@ -13,4 +15,19 @@ def drills(topology: Topology) -> Iterator[DrillTarget]:
     for name in backed_up(topology):
         group = Members("backup", name, tuple(backup_nodes_of(topology, name)), needed=0)
         job = f"cluster-backup@incremental:{name}.service"
-        yield DrillTarget(f"backup/{name}", (group,), unit="", port=0, clients_wait=True, job=job)
+        yield DrillTarget(
+            f"backup/{name}",
+            (group,),
+            unit="",
+            port=0,
+            clients_wait=True,
+            job=job,
+            key=KEY,
+            repository=repository_files(topology, group.nodes),
+        )
+
+
+def repository_files(topology: Topology, nodes: Iterable[str]) -> dict[str, str]:
+    """Return the path of restic's file `config` by node. Nodes whose repository is in a bucket are left out."""
+    stores = {node: topology.backup.store_of(node) for node in nodes} if topology.backup else {}
+    return {node: f"{store.path}/config" for node, store in stores.items() if store.s3 is None}

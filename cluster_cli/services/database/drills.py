@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator
 
-from cluster_cli.contract.drills import DrillTarget, too_few
+from cluster_cli.contract.drills import MAJORITY, DrillTarget, too_few
 from cluster_cli.contract.members import by_name
 from cluster_cli.services.database.members import members
 from cluster_cli.services.database.variables import certificate_name
@@ -24,6 +24,7 @@ def drills(topology: Topology) -> Iterator[DrillTarget]:
             DATABASE_PORT,
             needs_force=needs_force(database),
             data=DATA,
+            copies_data=database.mode == "galera" and len(groups[0].nodes) >= MAJORITY,
             configuration=FILES[database.engine],
             certificate=certificate_name(name),
         )

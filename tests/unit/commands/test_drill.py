@@ -47,6 +47,17 @@ def test_only_one_choice_is_accepted(folder: Path, words: tuple[str, ...]) -> No
     assert "use only one of" in done.exception.what
 
 
+def test_even_force_does_not_hide_the_data_of_an_unhealthy_cluster(
+    folder: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(consent, "is_down", lambda _: False)
+    monkeypatch.setattr(consent, "gather", lambda *_: {"problems": ["b is unreachable"]})
+    error = drill(folder, "database/main/data-lost", "--force").exception
+    assert isinstance(error, ClusterError)
+    assert error.why == "b is unreachable"
+    assert "--force" not in error.hint
+
+
 def test_random_drills_differ_without_a_seed(folder: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     seeds: list[int] = []
 

@@ -63,6 +63,25 @@ def test_backups_and_log_senders_have_drills() -> None:
     assert not absent & set(found)
 
 
+def test_a_repository_is_damaged_in_its_own_directory() -> None:
+    text = TOPOLOGY.replace("c: {}}", "c: {}, bak: {}}") + "backup: {nodes: [bak], store: {path: /srv/copies}}"
+    found = {drill.name: drill for drill in known(text)}
+    assert found["backup/main/repository-damaged"].target.repository == {"bak": "/srv/copies/config"}
+
+
+@pytest.mark.parametrize(
+    ("database", "expected"),
+    [
+        ("nodes: [a, b, c]", True),
+        ("nodes: [a, b], arbiter: c", False),  # one more failure would leave writes only in memory
+        ("nodes: [a, b, c], mode: replication", False),  # an empty node needs an operator
+    ],
+)
+def test_only_one_of_three_galera_copies_can_be_lost(database: str, expected: bool) -> None:
+    found = known(TOPOLOGY.replace("nodes: [a, b, c], through", f"{database}, through"))
+    assert [bool(drill.needs_force) for drill in found if drill.fault.name == "data-lost"] == [True] * expected
+
+
 def test_stopping_all_log_receivers_needs_no_force() -> None:
     found = {drill.name: drill.needs_force for drill in known(f"{TOPOLOGY}logs: {{nodes: [lb1]}}")}
     assert found["logs/receivers/process-stopped"] == ""

@@ -8,7 +8,9 @@ import pytest
 from cluster_cli.operations.drills import job
 
 HOST: Any = SimpleNamespace(name="bak")
-DRILL: Any = SimpleNamespace(fault=SimpleNamespace(name="backup-killed"), target=SimpleNamespace(job="backup"))
+DRILL: Any = SimpleNamespace(
+    fault=SimpleNamespace(repeats_job=True, fails_job=True), target=SimpleNamespace(job="backup")
+)
 WAITING, RUNNING = "ActiveState=failed\nJob=7", "ActiveState=activating\nJob=7"
 
 
@@ -23,3 +25,11 @@ def test_a_problem_is_reported_if_the_rerun_of_a_job_fails_or_hangs(
     monkeypatch.setattr(job, "attempts", lambda *_, **__: range(4))
     monkeypatch.setattr(job.ssh, "run", lambda *_: SimpleNamespace(out=next(states)))
     assert [problem in text for text in job.job_problems(HOST, DRILL)] == ([True] if problem else [])
+
+
+@pytest.mark.parametrize(("journal", "problems"), [("Main process exited, status=1/FAILURE\n", 0), ("", 1)])
+def test_a_job_must_report_a_damaged_repository(
+    journal: str, problems: int, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(job.ssh, "run", lambda *_: SimpleNamespace(out=journal))
+    assert len(list(job.unnoticed_fault(HOST, DRILL, 0))) == problems

@@ -1,5 +1,6 @@
 """A drill gets a verdict even if part of it could not be measured."""
 
+from dataclasses import replace
 from types import SimpleNamespace
 from typing import Any
 
@@ -55,6 +56,12 @@ def test_the_client_of_the_service_must_be_measured() -> None:
     assert judged(RUN, known("database/main/node-killed"), seen(MAIN)).verdict == UNMEASURED
     assert judged(RUN, known("web/shop/node-killed"), seen(SHOP)).verdict == UNMEASURED
     assert judged(RUN, known("coordination/locks/node-killed"), seen(MAIN)).verdict == PASSED
+
+
+@pytest.mark.parametrize(("returns_at", "verdict"), [(104, PASSED), (106, FAILED)])
+def test_an_empty_node_must_have_its_copy_before_the_fault_ends(returns_at: int, verdict: str) -> None:
+    changes = [(101, "b", "accepts writes"), (returns_at, "a", "accepts writes")]
+    assert judged(RUN, known("database/main/data-lost"), replace(seen(), changes=changes)).verdict == verdict
 
 
 def test_clients_that_failed_have_measured_nothing() -> None:

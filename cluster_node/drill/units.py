@@ -1,0 +1,37 @@
+"""Faults of systemd units: stopped, killed and frozen processes. Each request lists them in its key `units`."""
+
+from collections.abc import Callable, Mapping
+from typing import Any
+
+from cluster_node.base.commands import run, systemctl
+
+Request = Mapping[str, Any]
+
+
+def signal(name: str) -> Callable[[Request], object]:
+    """Return a function that sends a signal to all processes of the units."""
+    return lambda request: run("systemctl", "kill", f"--signal={name}", *request["units"])
+
+
+def stop(request: Request) -> None:
+    """Stop the units."""
+    run("systemctl", "stop", *request["units"])
+
+
+def halt(request: Request) -> None:
+    """Kill the units, and wait until they have ended. The first command keeps systemd from restarting them."""
+    systemctl("stop", "--no-block", *request["units"])
+    systemctl("kill", "--signal=KILL", *request["units"])
+    stop(request)
+
+
+def start(request: Request) -> None:
+    """Start the units, even if systemd has given up on them. Do not wait, as a database can start slowly."""
+    systemctl("reset-failed", *request["units"])
+    run("systemctl", "start", "--no-block", *request["units"])
+
+
+def resume(request: Request) -> None:
+    """Resume frozen processes. Signal each unit separately, because signalling a stopped unit fails."""
+    for unit in request["units"]:
+        systemctl("kill", "--signal=CONT", unit)

@@ -1,0 +1,39 @@
+"""The fault "lost disk" hides the data only if a copy fits into memory, and unmounts only its own file system."""
+
+import pytest
+
+from cluster_node.base.errors import RefusedError
+from cluster_node.drill import empty_disk
+
+DISK = "36 25 8:17 / {path} rw shared:1 - ext4 /dev/sdb1 rw\n"
+HIDDEN = "40 36 0:52 / {path} rw - tmpfs cluster-drill rw,size=1k\n"
+
+
+@pytest.fixture
+def commands(monkeypatch):
+    found = []
+    monkeypatch.setattr(empty_disk, "run", lambda program, *_: found.append(program))
+    monkeypatch.setattr(empty_disk.units, "halt", lambda _: found.append("halt"))
+    monkeypatch.setattr(empty_disk.units, "start", lambda _: found.append("start"))
+    return found
+
+
+def test_data_that_does_not_fit_into_memory_is_not_hidden(commands, tmp_path, monkeypatch):
+    with (tmp_path / "ibdata1").open("wb") as file:
+        file.truncate(4 << 30)
+    request = {"path": str(tmp_path), "units": ["mariadb"], "readers": []}
+    monkeypatch.setattr(empty_disk, "free_memory_kb", lambda: 8 << 20)
+    with pytest.raises(RefusedError, match="needs 4608 MB of memory, but only 4096 MB"):
+        empty_disk.begin(request)
+    assert commands == []
+    monkeypatch.setattr(empty_disk, "free_memory_kb", lambda: 10 << 20)
+    empty_disk.begin(request)
+    assert commands == ["halt", "mount", "start"]
+
+
+@pytest.mark.parametrize(("mounts", "expected"), [(DISK, ["start"]), (DISK + HIDDEN, ["halt", "umount", "start"])])
+def test_the_disk_of_the_data_is_never_unmounted(commands, tmp_path, monkeypatch, mounts, expected):
+    (tmp_path / "mountinfo").write_text(mounts.format(path=tmp_path))
+    monkeypatch.setattr(empty_disk, "MOUNTS", str(tmp_path / "mountinfo"))
+    empty_disk.end({"path": str(tmp_path), "units": ["mariadb"], "readers": []})
+    assert commands == expected

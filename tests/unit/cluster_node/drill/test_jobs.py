@@ -1,0 +1,38 @@
+"""Only the job of a drill sees the wrong file, and a backup that was already running is never stopped."""
+
+from types import SimpleNamespace
+
+import pytest
+
+from cluster_node.base.errors import RefusedError
+from cluster_node.drill import jobs
+
+
+@pytest.fixture
+def node(tmp_path, monkeypatch):
+    found = SimpleNamespace(state="inactive", verbs=[])
+    found.request = {"units": ["backup"], "path": str(tmp_path / "key"), "text": "wrong"}
+    (tmp_path / "key").write_text("real")
+    monkeypatch.setattr(jobs, "DROP_IN", f"{tmp_path}/{{job}}.d/drill.conf")
+    monkeypatch.setattr(jobs.files, "FOLDER", str(tmp_path / "files"))
+    for module in (jobs, jobs.units):
+        monkeypatch.setattr(module, "run", lambda _, verb, *__: found.verbs.append(verb))
+        monkeypatch.setattr(module, "systemctl", lambda *_: SimpleNamespace(stdout=found.state))
+    return found
+
+
+def test_the_real_file_is_unchanged_and_nothing_is_left(node, tmp_path):
+    jobs.run_with_wrong_file(node.request)
+    assert f"={tmp_path}/files/job:{tmp_path}/key\n" in (tmp_path / "backup.d/drill.conf").read_text()
+    jobs.run_with_real_file(node.request)
+    assert node.verbs == ["daemon-reload", "start", "stop", "daemon-reload", "start"]
+    assert not (tmp_path / "backup.d").exists()
+    assert (tmp_path / "key").read_text() == "real"
+
+
+def test_a_running_backup_is_left_alone(node):
+    node.state = "activating"
+    with pytest.raises(RefusedError, match="is running"):
+        jobs.run_with_wrong_file(node.request)
+    jobs.run_with_real_file(node.request)
+    assert node.verbs == []
