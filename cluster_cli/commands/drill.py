@@ -115,7 +115,8 @@ def command(
     chosen = catalogue.chosen(known, names, number, seed)
     refuse(chosen, force=force)
     copies = any(each.fault.needs_copy for each in chosen)
-    duration = seconds or (LONGEST if copies else min(LONGEST, max(USUAL, shortest(workspace.topology))))
+    needed = max(USUAL, *(shortest(workspace.topology, each.fault) for each in chosen))
+    duration = seconds or (LONGEST if copies else min(LONGEST, needed))
     settings = Settings(duration, Random(seed), host)
     if copies or not force:
         refuse_broken(workspace, can_force=not copies)

@@ -36,6 +36,7 @@ def put_back(request: Mapping[str, Any]) -> None:
     """Unmount the substitute files, and restart the service. Raises RefusedError if an unmount fails."""
     for path in filter(is_replaced, request["files"]):
         run("umount", "--lazy", path)  # even if a program still reads it
+        os.chmod(path, os.stat(path).st_mode)  # a new change time, so that the metrics read the file again
     output("systemctl", "reset-failed", *request["units"])
     # Do not wait for the restart, because a database waits for its group.
     run("systemctl", "restart", "--no-block", *request["units"])

@@ -29,9 +29,11 @@ class Noticed:
     missing: str = ""
 
 
-def shortest(topology: Topology) -> int:
+def shortest(topology: Topology, fault: Fault) -> int:
     """Return how many seconds a fault must last for monitoring to be sure to see it; 0 without monitoring."""
-    return math.ceil(MEASUREMENTS * topology.monitoring.interval / SECOND) + 2 if topology.monitoring else 0
+    if not topology.monitoring:
+        return 0
+    return fault.alert_delay + math.ceil(MEASUREMENTS * topology.monitoring.interval / SECOND) + 2
 
 
 def noticed(workspace: Workspace, fault: Fault, began: float, ended: float) -> Noticed:
@@ -46,7 +48,7 @@ def noticed(workspace: Workspace, fault: Fault, began: float, ended: float) -> N
     path = f"/api/v1/query?query={quote(expression)}"
     answers = monitoring.query(workspace, "prometheus", [path], wanted="the alerts of the drill")
     found = sorted({name for answer in answers.values() if not answer.rc for name in alert_names(answer.stdout)})
-    if found or ended - began < shortest(workspace.topology):
+    if found or ended - began < shortest(workspace.topology, fault):
         return Noticed(tuple(found))
     return Noticed(missing=f"no alert noticed the fault: expected {' or '.join(fault.alerts)}")
 

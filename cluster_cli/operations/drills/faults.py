@@ -54,6 +54,7 @@ class Fault:
         needs_copy: Whether the node must copy all data from another node before the fault ends. Such a fault
             needs a healthy cluster, even with --force.
         alerts: The expected alerts. If the fault lasts long enough, at least one must be pending or firing.
+        alert_delay: The seconds until the metrics of the node show the fault.
     """
 
     name: str
@@ -68,6 +69,7 @@ class Fault:
     repeats_job: bool = False
     needs_copy: bool = False
     alerts: tuple[str, ...] = ()
+    alert_delay: int = 0
 
 
 def units(victim: Victim) -> list[str]:
@@ -223,6 +225,7 @@ FAULTS = (
         needs_force="clients reject the certificate until it is renewed",
         only_this_service=True,
         alerts=("CertificateAlmostExpired", "FrontendCertificateEnds"),
+        alert_delay=20,  # the program that reads certificates may see the substitute only after its next start
     ),
     Fault(
         "disk-full",

@@ -23,7 +23,8 @@ monitoring: {nodes: [a, b], interval: 5s}
 def test_an_expected_alert_is_required(monkeypatch: pytest.MonkeyPatch) -> None:
     topology = parse(TOPOLOGY)
     workspace = Workspace(topology, None)  # type: ignore[arg-type]
-    fault, long = BY_NAME["node-killed"], shortest(topology)
+    fault = BY_NAME["node-killed"]
+    long = shortest(topology, fault)
 
     def answers(*names: str) -> None:
         rows = [{"metric": {"alertname": name}, "value": [0, "1"]} for name in names]
