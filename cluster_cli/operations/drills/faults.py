@@ -224,7 +224,7 @@ FAULTS = (
         applies=lambda target: target.certificate,
         needs_force="clients reject the certificate until it is renewed",
         only_this_service=True,
-        alerts=("CertificateAlmostExpired", "FrontendCertificateEnds"),
+        alerts=("CertificateAlmostExpired", "FrontendCertificateEnds", "FrontendFailing"),
         alert_delay=20,  # the program that reads certificates may see the substitute only after its next start
     ),
     Fault(
