@@ -62,7 +62,9 @@ def test_a_fault_that_interrupts_clients_ends_and_loses_no_write(shop: Stack, na
     shop.settle()
     [row] = drill(shop, name, "--force").json["drills"]
     assert row["moments"]["healthy"] is not None, row["reasons"]
-    assert [reason for reason in row["reasons"] if "the objective is" not in reason] == []
+    # If all its nodes fail, a cache keeps only its last snapshot.
+    expected = ("the objective is", *(["cache sessions: "] if name.endswith("all-nodes-killed") else []))
+    assert [reason for reason in row["reasons"] if not any(text in reason for text in expected)] == []
 
 
 def test_a_node_without_its_data_gets_a_copy(shop: Stack) -> None:

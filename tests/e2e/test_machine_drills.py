@@ -122,6 +122,7 @@ def test_a_power_cut_loses_unsaved_data_and_the_machine_boots_again(machine: Mac
 
 def test_a_full_disk_is_freed(machine: Machine) -> None:
     machine.ssh("systemctl disable --now nginx")
+    machine.ssh("journalctl --rotate --vacuum-time=1s")  # a new sender would need minutes for the old records
     set_up(machine, LOGS)
     drill(machine, "logs/receivers/disk-full", lambda: int(machine.ssh(FREE)) == 0)
     assert int(machine.ssh(FREE)) > 10_000
