@@ -1,10 +1,14 @@
-"""Take a log sender through a time in which its disk is full.
+"""Restart a log sender after errors from which rsyslog does not recover.
 
 On a full disk, rsyslog drops records, leaves parts of records in its queues, and empties the files with its
 positions. So it is killed at its first such error, and it starts again when the disk has free space.
 
-Usage: log-full-disk kill FOLDER    rsyslog runs this when it cannot write
-       log-full-disk wait FOLDER    systemd runs this before each start
+If a receiver's certificate is invalid, rsyslog never connects to that receiver again, and uses a whole core. So it
+is killed, and tries again after its restart.
+
+Usage: log-recovery disk-full FOLDER    rsyslog runs this when it cannot write
+       log-recovery kill FOLDER         rsyslog runs this when it gives up on a receiver
+       log-recovery wait FOLDER         systemd runs this before each start
 """
 
 import os
@@ -25,8 +29,10 @@ WRITTEN = re.compile(rb"^\+ttGenTime:2:\d+:(\d+):$", re.MULTILINE)  # the Unix t
 def main() -> None:
     """Run the command that the arguments name."""
     command, folder = sys.argv[1], Path(sys.argv[2])
-    if command == "kill":
+    if command == "disk-full":
         kill_sender(folder)
+    elif command == "kill":
+        os.kill(os.getppid(), signal.SIGKILL)
     else:
         wait_for_space(folder)
         restore_position(folder)

@@ -3,7 +3,7 @@
   cluster.core.managed_files:
     files: >-
       {{ __logs_sender_files + lookup('cluster.core.program', 'logs.spool', path=__logs_sender_program)
-         + lookup('cluster.core.program', 'logs.full_disk', path=__logs_full_disk_program) }}
+         + lookup('cluster.core.program', 'logs.recovery', path=__logs_recovery_program) }}
   vars:
     __logs_sender_files:
       - path: "{{ __logs_sender_config }}"

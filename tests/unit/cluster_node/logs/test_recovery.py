@@ -5,7 +5,7 @@ from types import SimpleNamespace
 
 import pytest
 
-from cluster_node.logs import full_disk
+from cluster_node.logs import recovery
 
 
 @pytest.mark.parametrize(("queued", "until"), [((), 8940), ((5000, 8999), 4940)], ids=["up to date", "behind"])
@@ -15,14 +15,14 @@ def test_the_lost_position_is_set_before_the_last_queued_records(tmp_path, monke
     os.utime(position, (9000, 9000))
     (tmp_path / "logs_mon1.00000002").write_bytes(b"".join(b"+ttGenTime:2:4:%d:\n" % each for each in queued))
     monkeypatch.setattr(
-        full_disk.subprocess, "run", lambda words, **_: SimpleNamespace(stdout=f"line\n-- cursor: {words[-1]}\n")
+        recovery.subprocess, "run", lambda words, **_: SimpleNamespace(stdout=f"line\n-- cursor: {words[-1]}\n")
     )
-    full_disk.restore_position(tmp_path)
+    recovery.restore_position(tmp_path)
     assert position.read_text() == f"--until=@{until}"
 
 
 @pytest.mark.parametrize(("files", "free_files", "full"), [(1000, 0, True), (1000, 500, False), (0, 0, False)])
 def test_a_disk_without_inodes_is_full(tmp_path, monkeypatch, files, free_files, full):
     disk = SimpleNamespace(f_bavail=1 << 20, f_frsize=4096, f_files=files, f_favail=free_files)
-    monkeypatch.setattr(full_disk.os, "statvfs", lambda _: disk)
-    assert full_disk.is_full(tmp_path) == full
+    monkeypatch.setattr(recovery.os, "statvfs", lambda _: disk)
+    assert recovery.is_full(tmp_path) == full
