@@ -72,7 +72,7 @@ def queued_times(folder: Path) -> list[int]:
 def restore_position(folder: Path) -> None:
     """If the position in the journal is lost, set it to shortly before the last queued records.
 
-    Without a position, rsyslog sends the whole journal again. That is correct only if all records are newer.
+    If the journal has no record that old, remove the file, so that rsyslog sends the whole journal.
     """
     path = folder / POSITION
     if not path.exists() or path.stat().st_size:
