@@ -1,27 +1,14 @@
 """Metrics of the validity of certificates."""
 
 import os
-import sys
 from collections.abc import Iterator, Sequence
 
-from cluster_node.base.commands import output
 from cluster_node.base.files import write_atomically
+from cluster_node.base.validity import validity
 from cluster_node.node_exporter.metrics import Row, is_current, text
 
 INTERVAL = 300  # seconds between refreshes; a changed certificate is read immediately
 SECONDS = 5  # time limit for reading the certificates
-# This script runs in a separate process, and only when needed: importing `cryptography` takes as long as all other
-# checks together.
-READ = """
-import os, sys
-from cryptography import x509
-for path in sys.argv[1:]:
-    with open(path, "rb") as file:
-        found = x509.load_pem_x509_certificate(file.read())
-    times = (found.not_valid_before, found.not_valid_after)
-    seconds = (each.replace(tzinfo=__import__("datetime").timezone.utc).timestamp() for each in times)
-    print(os.path.basename(os.path.dirname(path)), *(f"{each:.0f}" for each in seconds))
-"""
 
 
 def update(folder: str, path: str, wanted: Sequence[str] = ()) -> None:
@@ -43,7 +30,7 @@ def update(folder: str, path: str, wanted: Sequence[str] = ()) -> None:
 
 def rows(paths: Sequence[str]) -> Iterator[Row]:
     """Yield the start and the end of the validity of each certificate."""
-    for line in output(sys.executable, "-I", "-c", READ, *paths, seconds=SECONDS).splitlines():
-        name, begins, ends = line.split()
+    for path, (begins, ends) in validity(paths, SECONDS).items():
+        name = os.path.basename(os.path.dirname(path))
         yield "certificate_not_before_seconds", {"certificate": name}, begins
         yield "certificate_not_after_seconds", {"certificate": name}, ends

@@ -11,10 +11,10 @@ SYSTEM = (
 )
 ACTIVE = "systemctl is-active {}"
 FILTERS = "if nft list chain inet cluster input >/dev/null; then systemctl is-active {}; else echo flushed; fi"
-# While the disk of a log receiver is full, its unit stays active although rsyslog does not run.
+# With a full disk or an expired certificate, a log receiver's unit stays active although rsyslog does not run.
 RECEIVES = (
-    "if systemctl -q is-active {0} && ! pgrep -x -u {0} rsyslogd >/dev/null; then echo full; "
-    "else systemctl is-active {0}; fi"
+    "if systemctl -q is-active {0} && ! pgrep -x -u {0} rsyslogd >/dev/null; then "
+    "[ -e /run/{0}/expired ] && echo paused || echo full; else systemctl is-active {0}; fi"
 )
 STATES = {
     "cluster-firewall": FILTERS,  # its unit is active even if the rules were flushed

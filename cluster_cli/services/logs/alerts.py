@@ -17,8 +17,8 @@ def alerts(topology: Topology, monitoring: Monitoring) -> Iterator[Alert]:
         "LogsNotTaken",
         "cluster_logs_taken == 0",
         "warning",
-        "log receiver <instance> accepts no logs: its disk is full, or its port is closed. The other nodes queue"
-        " their logs until their queues are full",
+        "log receiver <instance> accepts no logs: its disk is full, its certificate has expired, or its port is"
+        " closed. The other nodes queue their logs until their queues are full",
         urgent,
     )
     if not topology.logs.ship:

@@ -2,7 +2,7 @@
 
 rsyslog loses records that it cannot write: with a full disk it reports "message lost" for each of them. So this
 program stops rsyslog before the disk is full. The nodes keep records that no receiver has acknowledged, and send
-them later.
+them later. rsyslog is also stopped when the certificate expires.
 
 Usage: log-receiver CONFIG RESERVED_MEGABYTES LIMIT_MEGABYTES METRICS FOLDER=DAYS...
 
@@ -23,7 +23,11 @@ from cluster_node.logs.receiver.retention import StoredLogs
 from cluster_node.logs.receiver.rsyslog import Rsyslog, receive
 
 METRICS = (  # name, type, help
-    ("taken", "gauge", "Whether logs are accepted; they are not while free space is low or the port is closed."),
+    (
+        "taken",
+        "gauge",
+        "Whether logs are accepted; they are not with a full disk, an expired certificate or a closed port.",
+    ),
     ("kept_bytes", "gauge", "Size of all stored logs."),
     ("removed_bytes_total", "counter", "Bytes removed to stay below the size limit, since the receiver started."),
 )

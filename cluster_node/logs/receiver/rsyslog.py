@@ -1,10 +1,11 @@
-"""The rsyslog process, which runs while there is enough free space."""
+"""The rsyslog process, which runs while there is enough free space and the certificate is valid."""
 
 import signal
 import subprocess
 import threading
 from collections.abc import Callable
 
+from cluster_node.logs.receiver.certificate import expired, expiry
 from cluster_node.logs.receiver.free_space import shortages
 from cluster_node.logs.receiver.port import listens
 from cluster_node.logs.receiver.retention import StoredLogs
@@ -50,37 +51,38 @@ class Rsyslog:
 
 
 def receive(rsyslog: Rsyslog, stored: StoredLogs, reserved: int, report: Callable[[bool], None]) -> int:
-    """Run rsyslog while there is enough free space, until `stopping` is set. Return 1 if rsyslog exits by itself.
+    """Run rsyslog while logs can be accepted, until `stopping` is set. Return 1 if rsyslog exits by itself.
 
     Args:
         reserved: The number of bytes that must stay free.
         report: A function that is called after each check with whether logs are being accepted.
     """
-    shortage, checks, closed = "", 0, 0
+    obstacle, checks, closed = "", 0, 0
+    ends = expiry(rsyslog.config)  # read once, because a new certificate restarts this program
     while not rsyslog.stopping.is_set():
         if checks % CLEANUP_EVERY == 0 and stored.clean_up():
             rsyslog.reopen_files()
         checks += 1
-        before, shortage = shortage, shortages(stored.folders, reserved)
-        start_or_stop(rsyslog, shortage, before)
+        before, obstacle = obstacle, expired(ends) or shortages(stored.folders, reserved)
+        start_or_stop(rsyslog, obstacle, before)
         closed = closed + 1 if rsyslog.running and not listens(rsyslog.config) else 0
         if closed and closed % CLOSED_PORT_CHECKS == 0:
             print("rsyslog does not listen, because its address was missing or in use; restarting it", flush=True)
             rsyslog.stop()
             rsyslog.start()
-        report(not shortage and closed < CLOSED_PORT_CHECKS)
+        report(not obstacle and closed < CLOSED_PORT_CHECKS)
         if rsyslog.process is not None and not rsyslog.running:
             return 1
         rsyslog.stopping.wait(INTERVAL)
     return 0
 
 
-def start_or_stop(rsyslog: Rsyslog, shortage: str, before: str) -> None:
-    """Stop rsyslog if space is short, otherwise start it. `before` is the shortage of the previous check."""
-    if shortage and rsyslog.running:
+def start_or_stop(rsyslog: Rsyslog, obstacle: str, before: str) -> None:
+    """Start or stop rsyslog. `obstacle` is why no logs can be accepted, and `before` is its previous value."""
+    if obstacle and rsyslog.running:
         rsyslog.stop()
-    if shortage and not before:
-        print(f"no logs are accepted: {shortage}; the nodes keep their logs", flush=True)
-    if not shortage and rsyslog.process is None:
+    if obstacle and not before:
+        print(f"no logs are accepted: {obstacle}; the nodes keep their logs", flush=True)
+    if not obstacle and rsyslog.process is None:
         print("logs are accepted" + (" again" if before else ""), flush=True)
         rsyslog.start()

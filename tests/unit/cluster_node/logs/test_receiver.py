@@ -5,11 +5,15 @@ import re
 import socket
 import time
 from collections.abc import Callable
+from datetime import UTC, datetime, timedelta
 from pathlib import Path
 from types import SimpleNamespace
 from typing import Any
 
 import pytest
+from cryptography import x509
+from cryptography.hazmat.primitives.asymmetric import ed25519
+from cryptography.hazmat.primitives.serialization import Encoding
 
 from cluster_node.logs.receiver import free_space, main, port, rsyslog
 from cluster_node.logs.receiver.retention import StoredLogs
@@ -60,6 +64,24 @@ def test_rsyslog_is_stopped_while_free_space_is_low(monkeypatch: pytest.MonkeyPa
     assert rsyslog.receive(process, StoredLogs({}, 0), 0, notifications.append) == 0
     assert steps == ["started", "ended", "started"]
     assert notifications[:5] == [True, True, False, False, True]
+
+
+@pytest.mark.parametrize(("seconds", "accepted"), [(-86400, False), (30, False), (600, True), (None, True)])
+def test_rsyslog_does_not_run_with_an_expired_certificate(
+    monkeypatch: pytest.MonkeyPatch, tmp_path: Path, seconds: int | None, accepted: bool
+) -> None:
+    """Senders would discard their queues. An unreadable certificate (None) is left to rsyslog."""
+    config, path = tmp_path / "receiver.conf", tmp_path / "my cert.pem"
+    config.write_text(f'input(type="imrelp" tls.myCert="{path}")')
+    if seconds is not None:
+        key, name, now = ed25519.Ed25519PrivateKey.generate(), x509.Name([]), datetime.now(UTC)
+        times = (now - timedelta(days=2), now + timedelta(seconds=seconds))
+        certificate = x509.CertificateBuilder(name, name, key.public_key(), 1, *times).sign(key, None)
+        path.write_bytes(certificate.public_bytes(Encoding.PEM))
+    process, steps = rsyslog.Rsyslog(str(config)), []
+    monkeypatch.setattr(process, "start", lambda: steps.append("started"))
+    rsyslog.receive(process, StoredLogs({}, 0), 0, lambda value: steps.append(value) or process.stopping.set())
+    assert steps == (["started", True] if accepted else [False])
 
 
 def test_the_receiver_ends_if_rsyslog_ends(monkeypatch: pytest.MonkeyPatch) -> None:

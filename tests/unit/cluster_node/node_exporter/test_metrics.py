@@ -245,7 +245,7 @@ def test_certificates_are_read_after_a_change_and_periodically(
 ) -> None:
     folder, metrics_file, asked = tmp_path / "certificates", tmp_path / "output", []
     monkeypatch.setattr(
-        certificates, "output", lambda *words, **_: asked.append(words[4:]) or f"web {len(asked)} 9\n"
+        certificates, "validity", lambda paths, _: asked.append(paths) or {paths[0]: (len(asked), 9)}
     )
 
     def text_after_update(*, written: float | None = None, now: float | None = None) -> str:
@@ -262,13 +262,13 @@ def test_certificates_are_read_after_a_change_and_periodically(
     certificate.write_text("one")
     touched = certificate.stat().st_ctime
     assert 'not_before_seconds{certificate="web"} 1' in text_after_update(written=touched - 1, now=touched + 1)
-    assert asked == [(str(certificate),)]
+    assert asked == [[str(certificate)]]
     assert '{certificate="web"} 1' in text_after_update(written=touched + 1, now=touched + 2)
     assert '{certificate="web"} 2' in text_after_update(written=touched + 1, now=touched + 1000)
     assert '{certificate="web"} 3' in text_after_update(written=touched + 2, now=touched + 1), (
         "a clock was put back"
     )
-    monkeypatch.setattr(certificates, "output", lambda *_, **__: "")
+    monkeypatch.setattr(certificates, "validity", lambda *_: {})
     assert '{certificate="web"} 3' in text_after_update(written=touched + 1, now=touched + 1000), (
         "the command timed out"
     )
@@ -280,13 +280,7 @@ def test_certificates_that_are_no_longer_listed_are_not_reported(
     monkeypatch: pytest.MonkeyPatch, tmp_path: Path
 ) -> None:
     """Their files remain but are not renewed, so an expiry alert for them would never clear."""
-    monkeypatch.setattr(
-        certificates,
-        "output",
-        lambda *words, **_: "".join(
-            f"{Path(path).parent.name} 1 2\n" for path in words if path.endswith("cert.pem")
-        ),
-    )
+    monkeypatch.setattr(certificates, "validity", lambda paths, _: dict.fromkeys(paths, (1, 2)))
     for name in ("monitoring", "edge-secure"):
         (tmp_path / "all" / name).mkdir(parents=True)
         (tmp_path / "all" / name / "cert.pem").touch()
