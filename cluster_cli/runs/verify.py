@@ -1,6 +1,7 @@
 """Run the testinfra tests against a cluster in this process, and report each result as an event."""
 
 import os
+import sys
 from collections.abc import Sequence
 from dataclasses import dataclass, field
 from importlib import import_module
@@ -124,6 +125,7 @@ def verify(
     os.environ["PYTHONDONTWRITEBYTECODE"] = "1"
     os.environ["PYTEST_DISABLE_PLUGIN_AUTOLOAD"] = "1"  # other installed plugins take long to import
     code = pytest.main(words, plugins=[reporter])
+    unload_tests(folder)
     verified.interrupted = code == pytest.ExitCode.INTERRUPTED and not reporter.problem
     if reporter.problem or code in (pytest.ExitCode.INTERNAL_ERROR, pytest.ExitCode.USAGE_ERROR):
         raise ClusterError(
@@ -133,6 +135,17 @@ def verify(
             hint="for the whole output: CLUSTER_TOPOLOGY=... pytest " + str(folder),
         )
     return verified
+
+
+def unload_tests(folder: Path) -> None:
+    """Make the next verification in this process import the tests again.
+
+    Some tests choose a random mark when they are imported. With the old mark, they would find their old records.
+    """
+    for name, module in list(sys.modules.items()):
+        path = str(getattr(module, "__dict__", {}).get("__file__") or "")
+        if path.startswith(f"{folder}{os.sep}") and Path(path).name.startswith("test_"):
+            del sys.modules[name]
 
 
 def without_secrets(report: Any, redact: Redactor) -> None:

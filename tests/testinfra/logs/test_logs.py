@@ -41,9 +41,10 @@ COLLECT = {
     "received": f"""test -e {RECEIVER} || exit 0
         all=$(($(grep -c 'fromhost-ip ==' {RECEIVER}) * 2))
         for try in $(seq {SECONDS * 2}); do
-            found=$(grep -rh ' 0 cluster-verify.*: {MARK}' {KEPT} {SECURITY} 2>/dev/null)
-            test $(echo "$found" | grep -c .) -ge $all && break; sleep 0.5
-        done; grep -rl ' 0 cluster-verify.*: {MARK}' {KEPT} {SECURITY} 2>/dev/null""",
+            found=$(grep -rl ' 0 cluster-verify.*: {MARK}' {KEPT} {SECURITY} 2>/dev/null)
+            test $(echo "$found" | cut -d/ -f5,6 | sort -u | grep -c .) -ge $all && break; sleep 0.5
+        done; echo "$found"
+    """,
     "files": f"find {KEPT} {SECURITY} -type f -exec stat -c '%U %G %a' {{}} + 2>/dev/null | sort -u",
     "rotation": "test ! -e /etc/logrotate.d/cluster-logs || logrotate --debug /etc/logrotate.d/cluster-logs",
     "shipped": f"test ! -e {SHIPPING}/settings.json || python3 -c {shlex.quote(SHIPPED)}",

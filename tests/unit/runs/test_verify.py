@@ -1,8 +1,12 @@
 """Messages of failed checks contain no secrets, not even in the JUnit file."""
 
+import importlib
+from pathlib import Path
 from types import SimpleNamespace
 
-from cluster_cli.runs.verify import reason, without_secrets
+import pytest
+
+from cluster_cli.runs.verify import reason, unload_tests, without_secrets
 from cluster_cli.security.secrets.redact import Redactor
 
 SECRET = "a-very-secret-value"
@@ -33,3 +37,13 @@ def test_a_report_without_secrets_is_unchanged() -> None:
     failed = report(longrepr=crash)
     without_secrets(failed, Redactor({"db": [SECRET]}))
     assert failed.longrepr is crash
+
+
+def test_each_verification_imports_the_tests_again(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    (tmp_path / "test_with_a_mark.py").write_text("MARK = object()")
+    monkeypatch.syspath_prepend(tmp_path)
+    marks = []
+    for _ in range(2):
+        marks.append(importlib.import_module("test_with_a_mark").MARK)
+        unload_tests(tmp_path)
+    assert marks[0] is not marks[1]
