@@ -165,8 +165,8 @@ def remove(context: click.Context, /, nodes: tuple[str, ...], **options: Any) ->
 
     Existing machine: its services stop when the other nodes have taken over. Then the
     command uninstalls the cluster from the machine, as `cluster down` does, and lists what
-    remains, such as databases. Services that ran on the machine before it joined the cluster
-    stay stopped, so that they do not claim the cluster's virtual IPs. A machine that does
+    remains, such as databases. Services that `cluster up` had replaced are not started again,
+    because an old keepalived could claim the cluster's virtual IPs. A machine that does
     not answer is left as it is; the command names the services that remain on it.
 
     The command refuses to remove a node that takes the writes of a database or cache, that may

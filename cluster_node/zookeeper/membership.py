@@ -85,8 +85,8 @@ def start() -> None:
 def join() -> dict[str, Any]:
     """Add this node to the ensemble once it has received all data.
 
-    It replaces a member that is not in the topology, if there is one. If this node was a member before, it gets a
-    new member number, because it has lost the writes that it had confirmed.
+    It replaces a member that is not in the topology, if there is one. The node starts without data, so it always
+    gets a new member number. Under an old number, the others would assume that it still has its earlier writes.
 
     In the result, `aside` is the path to which old data was moved, or "" if there was none.
     """
@@ -108,8 +108,8 @@ def join() -> dict[str, Any]:
 def remove_unreachable(settings: Mapping[str, Any], members: ensemble.Members) -> dict[int, str]:
     """Remove former members that this node cannot reach, and return the remaining members.
 
-    A machine that left the topology accepts no connections from new nodes. As long as such a machine is the
-    leader, no new node can join.
+    A machine that was removed from the topology can still run as a member, but its firewall does not admit nodes
+    that were added later. While it is the leader, no new node can join.
     """
     leaving = [number for number in former(settings, members) if not accepts_members(members[number])]
     leaving = leaving[: len(members) - LEAST_MEMBERS]

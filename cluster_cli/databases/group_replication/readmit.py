@@ -1,7 +1,8 @@
 """Let a MySQL node that was restored from a backup join its group again, by means of binary logs.
 
-A joining node receives binary logs. It receives a full copy if these are missing, or if it lacks more transactions
-than `group_replication_clone_threshold` (MySQL's manual, "Distributed Recovery"). This module avoids a full copy.
+A joining node catches up from the binary logs of the other members. It gets a full copy instead if they no longer
+have the logs that it needs, or if it is more than `group_replication_clone_threshold` transactions behind (MySQL's
+manual, "Distributed Recovery"). This module avoids a full copy.
 """
 
 import time
@@ -90,7 +91,7 @@ def purged(live: Live, nodes: Sequence[str]) -> dict[str, GtidSet]:
 def refusal(own: GtidSet, group: GtidSet, purged: Mapping[str, GtidSet]) -> str:
     """Return why a restored node cannot join by binary logs, or "" if it can.
 
-    One member with all missing transactions is enough, because the node tries one member after another.
+    The node tries each member in turn, so it is enough if one of them still has all logs that the node needs.
 
     Args:
         own: The transactions of the restored node.
@@ -110,7 +111,7 @@ def refusal(own: GtidSet, group: GtidSet, purged: Mapping[str, GtidSet]) -> str:
 
 
 def history(_live: Live, _node: str, restored: RestoredPosition) -> Sequence[str]:
-    """Return the GTIDs of a node with this data: exactly the restored set."""
+    """Return the GTIDs that the node has after the restore, which are exactly those of the backup."""
     return (restored.gtid,)
 
 

@@ -45,9 +45,9 @@ def file_set(workspace: Workspace, name: str) -> FileSet:
 def selected_backups(workspace: Workspace, source: Host, name: str, request: RestoreRequest) -> Copies:
     """Return the id of the backup to restore, by node.
 
-    By default, each node gets its latest backup. If the request names a backup, only that one is returned. For a
-    file set of snapshots of a service, only one backup is returned, because it has the data of all nodes. Raises
-    ClusterError if there is no backup.
+    By default, each node gets its latest backup. If the request names a backup, only that one is returned. If the
+    files are a service's snapshots, only one backup is returned, because a snapshot has the data of all nodes.
+    Raises ClusterError if there is no backup.
     """
     answer = list_backups((source,))[source.name]
     rows = [backup for backup in answer["backups"] if backup["kind"] == "files" and backup["files"] == name]
@@ -67,8 +67,8 @@ def selected_backups(workspace: Workspace, source: Host, name: str, request: Res
 def restore_into(workspace: Workspace, name: str, request: RestoreRequest, folder: Path) -> RestoreResult:
     """Restore files to a new directory on this machine, with a subdirectory for each node.
 
-    The restored files are owned by the current user. The directory is created completely or not at all. Raises
-    ClusterError (exit 2) if it is not empty.
+    The restored files are owned by the current user. Either all files are restored, or none. Raises ClusterError
+    (exit 2) if `folder` already exists and is not empty.
     """
     refuse_not_empty(folder)
     source = source_node(workspace, request)
@@ -80,7 +80,7 @@ def restore_into(workspace: Workspace, name: str, request: RestoreRequest, folde
     shutil.rmtree(draft, ignore_errors=True)  # from an interrupted restore
     arguments = {"database": name, "into": str(folder), "backup": request.backup, "node": source.name}
     with recorded(workspace, "restore", ["restore"], arguments=arguments, plain=request.plain) as run:
-        with run.stage("restore", f"Restore the files {name} to a directory"):
+        with run.stage("restore", f"Restore the files of {name} to a directory"):
             for node, copy in chosen.items():
                 unpack = [*UNPACK, "--directory", str(private_directory(draft / node))]
                 with (
@@ -167,17 +167,17 @@ def restore_in_place(
     arguments = {"database": name, "to": "cluster", "backup": request.backup, "node": source.name}
     selection = f"{name} absent" if absent and not isinstance(files, Snapshots) else name
     with recorded(workspace, "restore", ["bring", "exchange"], arguments=arguments, plain=request.plain) as run:
-        with run.stage("bring", f"Copy the files {name} to their nodes"):
+        with run.stage("bring", f"Copy the files of {name} to their nodes"):
             for host in hosts:
                 send(source, host, name, backups[host.name], selection)
-        with run.stage("exchange", f"Replace the files {name}"), stopped(hosts, files):
+        with run.stage("exchange", f"Replace the files of {name}"), stopped(hosts, files):
             results = {host.name: run_step(host, "put", selection) for host in hosts}
     result["aside"] = {node: result_of_node["aside"] for node, result_of_node in results.items()}
     return RestoreResult(name, source.name, False, result)
 
 
 def send(source: Host, host: Host, name: str, copy: str, selection: str) -> None:
-    """Send a backup to a node, unless the node was interrupted while it replaced its files."""
+    """Send a backup to a node, unless the node already has it from an interrupted restore."""
     state = run_step(host, "look", name)
     if not (state["aside"] and state["coming"]):
         receiver = pipe(host, f"{EXCHANGE_PROGRAM} receive {selection}", stdin=subprocess.PIPE)
@@ -189,17 +189,17 @@ def undo(workspace: Workspace, name: str, request: RestoreRequest, yes: bool) ->
     confirm_name(
         name, f"{name} returns to the files from before the restore; the restored files are moved aside", yes
     )
-    return run_on_all(workspace, name, request, "undo", f"Return to the previous files {name}")
+    return run_on_all(workspace, name, request, "undo", f"Put back the previous files of {name}")
 
 
 def delete_previous(workspace: Workspace, name: str, request: RestoreRequest, yes: bool) -> RestoreResult:
     """Delete the files that were moved aside."""
-    confirm_name(name, f"the previous files {name} are permanently deleted", yes)
-    return run_on_all(workspace, name, request, "forget", f"Delete the previous files {name}")
+    confirm_name(name, f"the previous files of {name} will be permanently deleted", yes)
+    return run_on_all(workspace, name, request, "forget", f"Delete the previous files of {name}")
 
 
 def run_on_all(workspace: Workspace, name: str, request: RestoreRequest, step: str, title: str) -> RestoreResult:
-    """Run a step on every node that has these files. A service stops while its files are exchanged."""
+    """Run a step on every node that has these files. For `undo`, their service is stopped meanwhile."""
     files = file_set(workspace, name)
     hosts = [workspace.host(node) for node in files.nodes]
     arguments = {"database": name, "step": step}

@@ -1,4 +1,4 @@
-"""The clusters of this account, from their state directories."""
+"""The current user's clusters are listed from their state directories."""
 
 from pathlib import Path
 
