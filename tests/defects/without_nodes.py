@@ -103,7 +103,7 @@ WITHOUT_NODES = (
     ),
     Defect(
         "A primary that lost writes in a crash fetches them before it accepts new ones.",
-        f"{PLUGINS}/plugin_utils/replication_plan.py",
+        "cluster_cli/services/database/replication_plan.py",
         "if not ahead:",
         "if primary:",
         "unit tests/unit/collections/test_replication_plan.py",
@@ -111,7 +111,7 @@ WITHOUT_NODES = (
     ),
     Defect(
         "A copy never replaces the data of a node that has its own.",
-        f"{PLUGINS}/plugin_utils/replication_plan.py",
+        "cluster_cli/services/database/replication_plan.py",
         "if node.blank:",
         "if node.blank or not node.replicates:",
         "unit tests/unit/collections/test_replication_plan.py",

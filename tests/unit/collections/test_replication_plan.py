@@ -6,17 +6,17 @@ from typing import Any
 from hypothesis import given
 from hypothesis import strategies as st
 
-from cluster_cli.collections.ansible_collections.cluster.core.plugins.plugin_utils.replication_plan import (
+from cluster_cli.collections.ansible_collections.cluster.core.plugins.plugin_utils.replication_successor import (
+    successor,
+)
+from cluster_cli.services.database.replication_node import DIVERGED, NodeState
+from cluster_cli.services.database.replication_plan import (
     ATTACH,
     COPY,
     REFUSE,
     STAY,
     plan,
 )
-from cluster_cli.collections.ansible_collections.cluster.core.plugins.plugin_utils.replication_successor import (
-    successor,
-)
-from cluster_cli.services.database.replication_node import DIVERGED, NodeState
 from cluster_node.mysql import positions
 
 MEMBERS = ["db1", "db2", "db3"]

@@ -9,7 +9,6 @@ from typing import Any, cast
 import pytest
 
 from cluster_cli.base.errors import ClusterError
-from cluster_cli.collections.ansible_collections.cluster.core.plugins.plugin_utils.replication_plan import plan
 from cluster_cli.databases import replace
 from cluster_cli.databases.live import Live
 from cluster_cli.nodes.ssh import Answer
@@ -18,6 +17,7 @@ from cluster_cli.services.database import galera_status as galera
 from cluster_cli.services.database import replication_status as state
 from cluster_cli.services.database import restore_note as notes
 from cluster_cli.services.database.replication_node import NodeState
+from cluster_cli.services.database.replication_plan import plan
 from cluster_cli.topology.databases import Database
 
 TEXT = """

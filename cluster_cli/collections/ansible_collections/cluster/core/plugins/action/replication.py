@@ -8,7 +8,10 @@ from typing import Any
 from ansible.plugins.action import ActionBase
 from ansible_collections.cluster.core.plugins.plugin_utils.node_messages import ANSWER_SECONDS, NodeMessages, wait
 from ansible_collections.cluster.core.plugins.plugin_utils.progress import show_note, show_old_data
-from ansible_collections.cluster.core.plugins.plugin_utils.replication_plan import (
+from ansible_collections.cluster.core.plugins.plugin_utils.replication_successor import Successor, successor
+
+from cluster_cli.services.database.replication_node import NodeState
+from cluster_cli.services.database.replication_plan import (
     ATTACH,
     COPY,
     REFUSE,
@@ -16,9 +19,6 @@ from ansible_collections.cluster.core.plugins.plugin_utils.replication_plan impo
     Plan,
     plan,
 )
-from ansible_collections.cluster.core.plugins.plugin_utils.replication_successor import Successor, successor
-
-from cluster_cli.services.database.replication_node import NodeState
 
 CATCH_UP_SECONDS = 5  # time limit for the new primary to apply the last writes; meanwhile, no node takes writes
 OPEN_SECONDS = 600  # time limit for the new primary to report whether it takes writes
