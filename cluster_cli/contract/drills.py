@@ -29,7 +29,7 @@ class DrillTarget:
         needs_force: Why the service does not tolerate the failure of a node, so that its drills need `--force`;
             empty if the service tolerates it.
         not_survived: The individual faults that the service does not tolerate: the reason, by the fault's name.
-        only_process: Whether to omit the faults that affect a whole node, because another target covers them.
+        only_process: Whether to omit the faults of a whole node and of its network.
         clients_wait: Whether the service tolerates the failure of all its nodes, because its clients queue their
             data until a node is back.
         data: The directory with the service's data; empty if it writes none.
@@ -39,7 +39,7 @@ class DrillTarget:
         certificate: The name of the certificate that clients verify; empty if there is none.
         job: The systemd unit of a job that a drill can start and kill, such as a backup; empty if there is none.
         key: The file with the key that the job needs; empty if there is none.
-        repository: By node, a file of the repository that each run of the job reads.
+        repository: By node, the directory of the restic repository to which the job writes.
     """
 
     name: str

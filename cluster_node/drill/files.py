@@ -15,21 +15,37 @@ def replace(request: Mapping[str, Any]) -> None:
     The request has the keys:
         files: The substitute content, by path.
         then: The command to run afterwards, as a list of arguments.
+        readers: Other units that read the files. If they run, they are restarted now and when the fault ends.
     """
     for number, (path, text) in enumerate(request["files"].items()):
         run("mount", "--bind", substitute(path, text, str(number)), path)
+    restart_readers(request)
     output(*request["then"], seconds=30)  # ignore a failure, because the service can reject the substitute
 
 
 def substitute(path: str, text: str, name: str) -> str:
     """Write a file in FOLDER that has the owner and the mode of `path`, and return its path."""
     os.makedirs(FOLDER, mode=0o755, exist_ok=True)
-    owner, draft = os.stat(path), f"{FOLDER}/{name}"
+    draft = f"{FOLDER}/{name}"
     with open(draft, "w", encoding="utf-8") as file:
         file.write(text)
-    os.chown(draft, owner.st_uid, owner.st_gid)
-    os.chmod(draft, owner.st_mode & 0o777)
+    copy_owner_and_mode(path, draft)
     return draft
+
+
+def empty_substitute(path: str, name: str) -> str:
+    """Create a directory in FOLDER that has the owner and the mode of `path`, and return its path."""
+    draft = f"{FOLDER}/{name}"
+    os.makedirs(draft)
+    copy_owner_and_mode(path, draft)
+    return draft
+
+
+def copy_owner_and_mode(source: str, target: str) -> None:
+    """Give `target` the owner, the group and the mode of `source`."""
+    found = os.stat(source)
+    os.chown(target, found.st_uid, found.st_gid)
+    os.chmod(target, found.st_mode & 0o777)
 
 
 def put_back(request: Mapping[str, Any]) -> None:
@@ -40,6 +56,13 @@ def put_back(request: Mapping[str, Any]) -> None:
     output("systemctl", "reset-failed", *request["units"])
     # Do not wait for the restart, because a database waits for its group.
     run("systemctl", "restart", "--no-block", *request["units"])
+    restart_readers(request)
+
+
+def restart_readers(request: Mapping[str, Any]) -> None:
+    """Restart the other units that read the files. In a container, a running sandbox does not see new mounts."""
+    for unit in request.get("readers", ()):
+        output("systemctl", "try-restart", "--no-block", unit)
 
 
 def is_replaced(path: str) -> bool:

@@ -26,15 +26,23 @@ def interrupt(request: Request) -> None:
 def run_with_wrong_file(request: Request) -> None:
     """Start a job that sees request["text"] in the file request["path"]. All other programs see the real file.
 
+    If the path is a directory, the job sees an empty one, as if its file system were not mounted.
     Raises RefusedError if the job is already running.
     """
     job, path = idle_job(request), request["path"]
     drop_in = DROP_IN.format(job=job)
     os.makedirs(os.path.dirname(drop_in), exist_ok=True)
     with open(drop_in, "w", encoding="utf-8") as file:
-        file.write(f"[Service]\nBindReadOnlyPaths={files.substitute(path, request['text'], 'job')}:{path}\n")
+        file.write(f"[Service]\n{hiding_setting(path, request['text'])}\n")
     run("systemctl", "daemon-reload")
     run("systemctl", "start", "--no-block", job)
+
+
+def hiding_setting(path: str, text: str) -> str:
+    """Return the setting of systemd.exec(5) that replaces a file with a text, or a directory with an empty one."""
+    if os.path.isdir(path):
+        return f"BindPaths={files.empty_substitute(path, 'job')}:{path}"
+    return f"BindReadOnlyPaths={files.substitute(path, text, 'job')}:{path}"
 
 
 def run_with_real_file(request: Request) -> None:

@@ -4,16 +4,14 @@ from collections.abc import Iterator
 
 import pytest
 
-from cluster_cli.operations.drills import catalogue
-from cluster_cli.render.load import parse
-
 from .conftest import Stack, running
 from .support.command import cluster
 from .support.data_tier import only_in_drills
-from .support.drills import FAULT, ROWS, drill, meet_the_objectives, remains
+from .support.drills import FAULT, ROWS, drill, end_and_lose_nothing, meet_the_objectives, remains, targets
 
 pytestmark = only_in_drills
 
+# No frontend has TLS: on two cores, its handshakes would starve the health checks of the cache.
 TOPOLOGY = """
 name: e2e-drills
 provider: podman
@@ -24,7 +22,7 @@ load_balancers:
   edge:
     nodes: [lb1, lb2]
     virtual_ips: [{address: 10.89.178.100}]
-    frontends: {shop: {bind: 80, backend: shop}, secure: {bind: 443, backend: shop, tls: {}}}
+    frontends: {shop: {bind: 80, backend: shop}}
     backends: {shop: {nodes: [db1, db2, db3], port: 80}}
 web: {shop: {nodes: [db1, db2, db3]}}
 databases: {main: {nodes: [db1, db2, db3], through: edge}}
@@ -33,16 +31,15 @@ logs: {nodes: [bak1]}
 backup: {nodes: [bak1]}
 monitoring: {nodes: [lb2], interval: 5s}
 """
-DRILLS = [each.name for each in catalogue.drills(parse(TOPOLOGY)) if each.usual]
 # Web servers, the database and the cache share their nodes, so one of them is enough for faults of several nodes.
 FORCED = (
     "load-balancer/edge/port-blocked",
-    "load-balancer/edge/certificate-expired",
     "load-balancer/edge/two-nodes-killed",
     "database/main/certificate-expired",
     "database/main/two-nodes-killed",
     "database/main/all-nodes-killed",
     "logs/receivers/certificate-expired",
+    "logs/sender/certificate-expired",
 )
 
 
@@ -52,19 +49,15 @@ def shop(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Stack]:
         yield found
 
 
-@pytest.mark.parametrize("name", DRILLS)
-def test_each_drill_meets_the_objectives(shop: Stack, name: str) -> None:
-    meet_the_objectives(drill(shop, name))
+@pytest.mark.parametrize("target", targets(TOPOLOGY))
+def test_each_drill_meets_the_objectives(shop: Stack, target: str) -> None:
+    meet_the_objectives(drill(shop, target))
 
 
 @pytest.mark.parametrize("name", FORCED)
 def test_a_fault_that_interrupts_clients_ends_and_loses_no_write(shop: Stack, name: str) -> None:
-    shop.settle()
-    [row] = drill(shop, name, "--force").json["drills"]
-    assert row["moments"]["healthy"] is not None, row["reasons"]
     # If all its nodes fail, a cache keeps only its last snapshot.
-    expected = ("the objective is", *(["cache sessions: "] if name.endswith("all-nodes-killed") else []))
-    assert [reason for reason in row["reasons"] if not any(text in reason for text in expected)] == []
+    end_and_lose_nothing(shop, name, *(["cache sessions: "] if name.endswith("all-nodes-killed") else []))
 
 
 def test_a_node_without_its_data_gets_a_copy(shop: Stack) -> None:

@@ -3,7 +3,7 @@
 import json
 import math
 import time
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from urllib.parse import quote
 
@@ -36,14 +36,15 @@ def shortest(topology: Topology, fault: Fault) -> int:
     return fault.alert_delay + math.ceil(MEASUREMENTS * topology.monitoring.interval / SECOND) + 2
 
 
-def noticed(workspace: Workspace, fault: Fault, began: float, ended: float) -> Noticed:
+def noticed(workspace: Workspace, fault: Fault, nodes: Sequence[str], began: float, ended: float) -> Noticed:
     """Return which of the fault's expected alerts were pending or firing since the fault began.
 
-    Raises ClusterError if no monitoring node answers.
+    Alerts about other nodes than `nodes` are ignored. Raises ClusterError if no monitoring node answers.
     """
     if not workspace.topology.monitoring or not fault.alerts:
         return Noticed()
-    series = f'ALERTS{{alertname=~"{"|".join(fault.alerts)}"}}'
+    instances = "|".join(["", *nodes])  # the empty name matches alerts about the whole cluster
+    series = f'ALERTS{{alertname=~"{"|".join(fault.alerts)}",instance=~"{instances}"}}'
     expression = f"count by (alertname) (max_over_time({series}[{math.ceil(time.time() - began)}s]))"
     path = f"/api/v1/query?query={quote(expression)}"
     answers = monitoring.query(workspace, "prometheus", [path], wanted="the alerts of the drill")

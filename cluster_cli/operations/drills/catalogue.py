@@ -48,7 +48,7 @@ def _drills(topology: Topology) -> Iterator[Drill]:
     targets = [target for service in SERVICES for target in service.drills(topology)]
     for target in targets:
         for fault in FAULTS:
-            fits = fault.nodes <= len(target.nodes) and (fault.only_this_service or not target.only_process)
+            fits = fault.nodes <= len(target.nodes) and (fault.hits_process or not target.only_process)
             if fits and fault.applies(target):
                 impossible = fault.not_in_lab if topology.is_lab else ""
                 yield Drill(target, fault, impossible, needs_force(target, fault, targets))

@@ -16,6 +16,7 @@ from cluster_cli.operations.drills.job import job_problems, unnoticed_fault
 from cluster_cli.operations.drills.judge import Observed, judged
 from cluster_cli.operations.drills.log_clients import log_clients, records_on_receivers
 from cluster_cli.operations.drills.node_fault import FaultError, ImpossibleError
+from cluster_cli.operations.drills.primaries import resume_primaries
 from cluster_cli.operations.drills.result import Drilled, utc
 from cluster_cli.operations.drills.watch import Watch, changes
 from cluster_cli.operations.drills.web_clients import web_clients
@@ -47,7 +48,7 @@ def not_caused(run: Run, drill: Drill, guard: Guard, error: FaultError) -> Drill
     The fault may already have been injected on another node, so this also waits until the cluster is healthy.
     """
     began, is_impossible = time.time(), isinstance(error, ImpossibleError)
-    healthy, problems = repaired(run, drill.name)
+    healthy, problems = repaired(run, drill)
     problems += guard.new_failures()
     return Drilled(
         drill.name,
@@ -77,7 +78,7 @@ def observe(run: Run, drill: Drill, guard: Guard, settings: Settings) -> Observe
             run.emit(Step(drill.name, text, keep=True))
             host = workspace.host(nodes[0])
             failed = [*unnoticed_fault(host, drill, began), *job_problems(host, drill)]
-            healthy, problems = repaired(run, drill.name)
+            healthy, problems = repaired(run, drill)
         rows = records_on_receivers(workspace, records)
         clients.include(records)
         rows |= {each["name"]: rows_on_nodes(workspace, each["name"], clients) for each in databases}
@@ -96,7 +97,7 @@ def idle_clients(clients: Clients) -> Mapping[str, str]:
     return idle
 
 
-def repaired(run: Run, name: str) -> tuple[float, list[str]]:
+def repaired(run: Run, drill: Drill) -> tuple[float, list[str]]:
     """Wait until the cluster is healthy, and show its problems meanwhile.
 
     The cluster must stay healthy for a few seconds, because a node that was frozen reports its old state at first.
@@ -107,10 +108,14 @@ def repaired(run: Run, name: str) -> tuple[float, list[str]]:
     seconds, since = LAB_SECONDS if run.workspace.topology.is_lab else MACHINE_SECONDS, 0.0
     problems: list[str] = []
     for _ in attempts(seconds, every=STATUS_SECONDS):
+        try:
+            resume_primaries(run, drill.name, drill.target.nodes)
+        except ClusterError as error:  # stop waiting, because the operator needs the cluster's lock
+            return time.time(), [sentence(error)]
         document, before = gather(run.workspace.topology, run.workspace.inventory), problems[:1]
         problems = document["problems"] or ["the cluster did not stay healthy"]
         if document["problems"] and problems[:1] != before:
-            run.emit(Step(name, f"waiting until the cluster is healthy: {problems[0]}"))
+            run.emit(Step(drill.name, f"waiting until the cluster is healthy: {problems[0]}"))
         since = (since or time.time()) if document["healthy"] else 0.0
         if since and time.time() - since >= STABLE_SECONDS:
             return since, []

@@ -12,6 +12,8 @@ from cluster_cli.render.workspace import Workspace
 Request = Mapping[str, Any]
 KEEP_RUNNING = ("ssh", "cluster-firewall")  # not frozen, so that the control machine can still reach the node
 READERS = ("cluster-backup-source",)  # units that read the files of a database server
+METRICS = "cluster-metrics"  # the unit that reports when certificates expire
+DISK_FULL = "disk-full"
 NO_POWER = "power"  # in a lab, the container engine injects this fault
 VRRP = 112  # its IP protocol number (RFC 5798)
 LOST_PERCENT, DELAY = 20, 100  # share of lost packets, and delay in milliseconds
@@ -71,6 +73,11 @@ class Fault:
     alerts: tuple[str, ...] = ()
     alert_delay: int = 0
 
+    @property
+    def hits_process(self) -> bool:
+        """Whether the fault concerns the service's process or its files, and not the node or its network."""
+        return self.only_this_service or self.name == DISK_FULL
+
 
 def units(victim: Victim) -> list[str]:
     """Return the units of all services of a node."""
@@ -106,7 +113,8 @@ def broken_configuration(victim: Victim) -> Request:
 def expired_certificate(victim: Victim) -> Request:
     """Return the request for a certificate that was not renewed in time."""
     unit, files = victim.target.unit, expired_files(victim.workspace, victim.host, victim.target.certificate)
-    return {"fault": "replace", "files": files, "units": [unit], "then": RESTART + [unit]}
+    readers = [METRICS] if METRICS in victim.host.units else []
+    return {"fault": "replace", "files": files, "units": [unit], "then": RESTART + [unit], "readers": readers}
 
 
 def empty_disk(victim: Victim) -> Request:
@@ -118,7 +126,7 @@ def empty_disk(victim: Victim) -> Request:
 def backup_fault(
     name: str, what: str, file: Callable[[Victim], str], applies: Callable[[DrillTarget], object]
 ) -> Fault:
-    """Return a fault in which one backup sees the wrong content in a file."""
+    """Return a fault in which one backup sees the wrong content in a file, or an empty directory."""
 
     def request(victim: Victim) -> Request:
         return {"fault": "wrong-file", "path": file(victim), "text": NONSENSE, "units": [victim.target.job]}
@@ -133,6 +141,11 @@ def backup_fault(
         repeats_job=True,
         alerts=("BackupFailed",),
     )
+
+
+def has_repository(target: DrillTarget) -> bool:
+    """Return whether each node of a service keeps its repository on its own disk."""
+    return set(target.repository) == set(target.nodes)
 
 
 SILENT = ("NodeDown",)
@@ -176,6 +189,8 @@ FAULTS = (
         lambda _: {"fault": "cut", "protocol": VRRP},
         applies=lambda target: target.unit == "keepalived",
         only_this_service=True,
+        alerts=("VirtualIpHeldTwice",),
+        alert_delay=3,
     ),
     process_fault("process-killed", "crashes", "kill"),
     process_fault("process-stopped", "is stopped", "stop", STOPPED),
@@ -191,8 +206,14 @@ FAULTS = (
     backup_fault(
         "repository-damaged",
         "a backup on {node} finds a damaged repository, and is then repeated",
+        lambda victim: f"{victim.target.repository[victim.host.name]}/config",
+        applies=has_repository,
+    ),
+    backup_fault(
+        "repository-missing",
+        "a backup on {node} finds its repository unmounted, and is then repeated",
         lambda victim: victim.target.repository[victim.host.name],
-        applies=lambda target: set(target.repository) == set(target.nodes),
+        applies=has_repository,
     ),
     backup_fault(
         "key-wrong",
@@ -224,16 +245,17 @@ FAULTS = (
         applies=lambda target: target.certificate,
         needs_force="clients reject the certificate until it is renewed",
         only_this_service=True,
-        alerts=("CertificateAlmostExpired", "FrontendCertificateEnds", "FrontendFailing"),
-        alert_delay=20,  # the program that reads certificates may see the substitute only after its next start
+        alerts=("CertificateAlmostExpired", "FrontendCertificateEnds"),
+        alert_delay=5,
     ),
     Fault(
-        "disk-full",
+        DISK_FULL,
         "the disk of {unit} on {node} is full",
         lambda victim: {"fault": "fill", "path": victim.target.data},
         applies=lambda target: target.data,
         not_in_lab="the containers of a lab share the disk of this machine",
         needs_force="other programs cannot write to this disk either, and may damage their files",
+        alerts=("DiskFull",),
     ),
     Fault(
         "clock-wrong",

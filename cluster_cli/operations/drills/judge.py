@@ -50,7 +50,7 @@ def judged(run: Run, drill: Drill, seen: Observed, *, whole: bool = True) -> Dri
     unmeasured = dict.fromkeys(seen.clients.names, failure) if failure else seen.unmeasured
     names = [name for name in seen.clients.names if name not in unmeasured]
     found = [measured(name, results, began, seen.healthy, seen.rows.get(name, ())) for name in names]
-    alerts = known_alerts(run, drill, began, seen.ended)
+    alerts = known_alerts(run, drill, seen)
     times = moments(seen.changes, seen.nodes[0], began, seen.ended, found)
     healthy = None if seen.problems else round(seen.healthy - began, 2)
     checks = failed_checks(run, () if whole else seen.nodes)
@@ -78,10 +78,10 @@ def missing_copy(drill: Drill, seen: Observed) -> Iterator[str]:
         yield f"{node} had not copied the data after {seen.ended - seen.began:.0f} s; see: cluster logs -n {node}"
 
 
-def known_alerts(run: Run, drill: Drill, began: float, ended: float) -> Noticed:
+def known_alerts(run: Run, drill: Drill, seen: Observed) -> Noticed:
     """Return the alerts of the drill. If no monitoring node answers, the drill fails, but no error is raised."""
     try:
-        return noticed(run.workspace, drill.fault, began, ended)
+        return noticed(run.workspace, drill.fault, seen.nodes, seen.began, seen.ended)
     except ClusterError as error:
         return Noticed(missing=f"the alerts are unknown: {sentence(error)}")
 

@@ -23,11 +23,11 @@ def drills(topology: Topology) -> Iterator[DrillTarget]:
             clients_wait=True,
             job=job,
             key=KEY,
-            repository=repository_files(topology, group.nodes),
+            repository=repositories(topology, group.nodes),
         )
 
 
-def repository_files(topology: Topology, nodes: Iterable[str]) -> dict[str, str]:
-    """Return the path of restic's file `config` by node. Nodes whose repository is in a bucket are left out."""
+def repositories(topology: Topology, nodes: Iterable[str]) -> dict[str, str]:
+    """Return the directory of each node's repository. Nodes whose repository is in a bucket are left out."""
     stores = {node: topology.backup.store_of(node) for node in nodes} if topology.backup else {}
-    return {node: f"{store.path}/config" for node, store in stores.items() if store.s3 is None}
+    return {node: store.path for node, store in stores.items() if store.s3 is None}

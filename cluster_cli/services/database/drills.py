@@ -11,6 +11,7 @@ from cluster_cli.topology.model import Topology
 
 DATA = "/var/lib/mysql"
 FILES = {"mariadb": "/etc/mysql/mariadb.cnf", "mysql": "/etc/mysql/my.cnf"}
+UNNOTICED = "the group does not notice that clients cannot reach its primary, so no other node would take over"
 
 
 def drills(topology: Topology) -> Iterator[DrillTarget]:
@@ -23,6 +24,7 @@ def drills(topology: Topology) -> Iterator[DrillTarget]:
             database.engine,
             DATABASE_PORT,
             needs_force=needs_force(database),
+            not_survived={"port-blocked": UNNOTICED} if database.mode == "group_replication" else {},
             data=DATA,
             copies_data=database.mode == "galera" and len(groups[0].nodes) >= MAJORITY,
             configuration=FILES[database.engine],

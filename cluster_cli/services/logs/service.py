@@ -18,6 +18,7 @@ from cluster_cli.topology.sources import every_node
 
 SENDER, RECEIVER, SHIPPER = "cluster-log-sender", "cluster-log-receiver", "cluster-log-shipper"
 STORE, CONFIGURATION = "/var/log/cluster", "/etc/cluster/logs/receiver.conf"
+QUEUES = f"/var/lib/{SENDER}"
 
 
 def on_node(cluster: Cluster, node: str) -> Iterator[Role]:
@@ -65,7 +66,16 @@ def drills(topology: Topology) -> Iterator[DrillTarget]:
         )
     if node := first_sender(topology):
         senders = Members("logs", "sender", (node,), needed=0)
-        yield DrillTarget("logs/sender", (senders,), SENDER, port=0, only_process=True, clients_wait=True)
+        yield DrillTarget(
+            "logs/sender",
+            (senders,),
+            SENDER,
+            port=0,
+            only_process=True,
+            clients_wait=True,
+            data=QUEUES,
+            certificate=CERTIFICATE,
+        )
 
 
 LOGS = Service(

@@ -6,7 +6,9 @@ import time
 from contextlib import suppress
 from pathlib import Path
 
+from cluster_cli.operations.drills import catalogue
 from cluster_cli.operations.drills.undo import ACCOUNT, SCHEMA, TIMER
+from cluster_cli.render.load import parse
 from cluster_node.drill.delay import DETOUR
 from cluster_node.drill.fault import FOLDER
 from cluster_node.drill.packets import TABLE
@@ -29,6 +31,11 @@ ROWS = (
 )
 
 
+def targets(topology: str) -> list[str]:
+    """Return the services of a topology that have drills which need no --force."""
+    return list(dict.fromkeys(each.target.name for each in catalogue.drills(parse(topology)) if each.usual))
+
+
 def drill(stack: Stack, *words: str, seconds: float = 1800) -> Done:
     """Run drills, and print what clients noticed."""
     done = cluster("drill", *words, "-C", stack.folder, "-o", "json", timeout=seconds)
@@ -44,6 +51,16 @@ def meet_the_objectives(done: Done) -> None:
     rows = done.json["drills"]
     assert [(row["drill"], row["verdict"], row["reasons"]) for row in rows if row["verdict"] != "passed"] == []
     assert done.code == 0, done
+
+
+def end_and_lose_nothing(stack: Stack, name: str, *allowed: str) -> None:
+    """Force a drill. It may fail only because of an outage, or for a reason that contains an `allowed` text."""
+    stack.settle()
+    [row] = drill(stack, name, "--force").json["drills"]
+    assert row["moments"]["healthy"] is not None, row["reasons"]
+    assert row["unmeasured"] == {}
+    expected = ("the objective is", *allowed)
+    assert [reason for reason in row["reasons"] if not any(text in reason for text in expected)] == []
 
 
 def kill_drill(stack: Stack, name: str, since: str, moment: float) -> None:

@@ -33,8 +33,10 @@ def test_an_expected_alert_is_required(monkeypatch: pytest.MonkeyPatch) -> None:
         monkeypatch.setattr(monitoring, "query", lambda *_, **__: found)
 
     answers("NodeDown")
-    assert noticed(workspace, fault, 100, 100 + long) == Noticed(("NodeDown",))
+    assert noticed(workspace, fault, ["a"], 100, 100 + long) == Noticed(("NodeDown",))
     answers()
-    assert "expected NodeDown" in noticed(workspace, fault, 100, 100 + long).missing
-    assert noticed(workspace, fault, 100, 99 + long) == Noticed()  # the fault was too short
-    assert noticed(workspace, BY_NAME["process-killed"], 100, 200) == Noticed()  # the process restarts at once
+    assert "expected NodeDown" in noticed(workspace, fault, ["a"], 100, 100 + long).missing
+    assert noticed(workspace, fault, ["a"], 100, 99 + long) == Noticed()  # the fault was too short
+    assert (
+        noticed(workspace, BY_NAME["process-killed"], ["a"], 100, 200) == Noticed()
+    )  # the process restarts at once

@@ -66,7 +66,7 @@ def test_backups_and_log_senders_have_drills() -> None:
 def test_a_repository_is_damaged_in_its_own_directory() -> None:
     text = TOPOLOGY.replace("c: {}}", "c: {}, bak: {}}") + "backup: {nodes: [bak], store: {path: /srv/copies}}"
     found = {drill.name: drill for drill in known(text)}
-    assert found["backup/main/repository-damaged"].target.repository == {"bak": "/srv/copies/config"}
+    assert found["backup/main/repository-damaged"].target.repository == {"bak": "/srv/copies"}
 
 
 @pytest.mark.parametrize(
