@@ -3,8 +3,9 @@
 from collections.abc import Callable, Mapping
 from typing import Any
 
-from cluster_node.base.commands import run, systemctl
+from cluster_node.base.commands import output, run, systemctl
 
+STOP_SECONDS = 3
 Request = Mapping[str, Any]
 
 
@@ -14,15 +15,16 @@ def signal(name: str) -> Callable[[Request], object]:
 
 
 def stop(request: Request) -> None:
-    """Stop the units."""
-    run("systemctl", "stop", *request["units"])
+    """Stop the units. Wait only briefly, because a MySQL server can take longer to stop than a fault lasts."""
+    run("systemctl", "stop", "--no-block", *request["units"])
+    output("systemctl", "stop", *request["units"], seconds=STOP_SECONDS)
 
 
 def halt(request: Request) -> None:
     """Kill the units, and wait until they have ended. The first command keeps systemd from restarting them."""
     systemctl("stop", "--no-block", *request["units"])
     systemctl("kill", "--signal=KILL", *request["units"])
-    stop(request)
+    run("systemctl", "stop", *request["units"])
 
 
 def start(request: Request) -> None:

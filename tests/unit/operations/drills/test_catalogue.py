@@ -53,6 +53,12 @@ def test_a_blocked_port_of_a_load_balancer_needs_force() -> None:
     assert found["database/main/port-blocked"] == found["web/shop/port-blocked"] == ""
 
 
+def test_a_blocked_port_of_a_mysql_group_needs_force() -> None:
+    group = known(TOPOLOGY.replace("through: edge", "through: edge, engine: mysql, mode: group_replication"))
+    [found] = chosen(group, ["database/main/port-blocked"], None, 1)
+    assert "no other node would take over" in found.needs_force
+
+
 def test_backups_and_log_senders_have_drills() -> None:
     text = TOPOLOGY.replace("c: {}}", "c: {}, bak: {}}") + "logs: {nodes: [lb1]}\nbackup: {nodes: [bak]}"
     found = {drill.name: drill for drill in known(text)}
