@@ -10,6 +10,7 @@ import pytest
 from .conftest import Stack
 from .support.command import cluster, start, wait_for
 from .support.data_tier import DRILL, only_in_drills
+from .support.faults import injected
 
 AWAY = 60 if DRILL else 20  # seconds for which a receiver is stopped
 LINES_PER_SECOND = 200
@@ -61,12 +62,17 @@ def all_arrive(lab: Stack, receiver: str, mark: str, many: int, but: int = 0) ->
     return lost
 
 
+def kill_sender(lab: Stack) -> None:
+    with injected(lab, "logs/sender/process-killed", "web1"):
+        pass
+
+
 def test_no_line_is_lost_while_receivers_and_senders_fail(lab: Stack) -> None:
     """The sender is killed. Then one receiver is stopped for a while, and the other one is killed."""
     mark, many = f"mark{time.time_ns()}", LINES_PER_SECOND * (AWAY + 20)
     stream(lab, mark, many)
     wait_for("the first log lines to reach lb1", lambda: kept(lab, "lb1", mark), 20)
-    lab.on("web1", "systemctl kill --signal=KILL cluster-log-sender")
+    kill_sender(lab)
     before = max(kept(lab, "lb1", mark))
     wait_for(
         "log lines from the restarted sender",
@@ -74,24 +80,25 @@ def test_no_line_is_lost_while_receivers_and_senders_fail(lab: Stack) -> None:
         30,
         every=0.5,
     )
-    lab.on("lb1", "systemctl stop cluster-log-receiver")
-    stopped = time.monotonic()
-    lab.on("lb2", "pkill -KILL -x -u cluster-log-receiver rsyslogd")
 
     def the_other_one_gives_them() -> bool:
         done = cluster("logs", "-C", lab.folder, "-s", "numbers", "-o", "json", "--since", "-1min")
         assert "# lb1 is not available" in done.err, done
         return mark in done.out and "# lb2 is not available" not in done.err
 
-    wait_for(
-        "`cluster logs` to get the lines from lb2 while lb1's receiver is stopped",
-        the_other_one_gives_them,
-        15,
-        every=0.5,
-    )
-    wait_for("the end of the receiver's downtime", lambda: time.monotonic() - stopped > AWAY, AWAY + 5, every=0.5)
-    assert max(kept(lab, "lb1", mark)) < many, "the receiver missed no lines while it was stopped"
-    lab.on("lb1", "systemctl start cluster-log-receiver")
+    with injected(lab, "logs/receivers/process-stopped", "lb1"):
+        stopped = time.monotonic()
+        lab.on("lb2", "pkill -KILL -x -u cluster-log-receiver rsyslogd")
+        wait_for(
+            "`cluster logs` to get the lines from lb2 while lb1's receiver is stopped",
+            the_other_one_gives_them,
+            15,
+            every=0.5,
+        )
+        wait_for(
+            "the end of the receiver's downtime", lambda: time.monotonic() - stopped > AWAY, AWAY + 5, every=0.5
+        )
+        assert max(kept(lab, "lb1", mark)) < many, "the receiver missed no lines while it was stopped"
     wait_for("web1 to finish logging its lines", lambda: not streaming(lab), 60, every=0.5)
     for receiver in ("lb1", "lb2"):
         all_arrive(lab, receiver, mark, many)
@@ -161,18 +168,17 @@ def test_a_full_disk_of_a_receiver_loses_nothing(lab: Stack) -> None:
     lab.on("lb2", "systemctl stop cluster-log-receiver")
     lab.on("lb2", "mount -t tmpfs -o size=32m none /var/log/cluster && systemctl start cluster-log-receiver")
     try:
-        lab.on("lb2", "dd if=/dev/zero of=/var/log/cluster/filler bs=1M count=31 status=none || true")
-        problem = "lb2: cluster-log-receiver is full"
-        wait_for(
-            "the status to report that lb2's log receiver is full",
-            lambda: problem in lab.status()["problems"],
-            20,
-            every=0.5,
-        )
-        stream(lab, mark, many, 1000)
-        all_arrive(lab, "lb1", mark, many)
-        assert not kept(lab, "lb2", mark)
-        lab.on("lb2", "rm /var/log/cluster/filler")
+        with injected(lab, "logs/receivers/disk-full", "lb2"):
+            problem = "lb2: cluster-log-receiver is full"
+            wait_for(
+                "the status to report that lb2's log receiver is full",
+                lambda: problem in lab.status()["problems"],
+                20,
+                every=0.5,
+            )
+            stream(lab, mark, many, 1000)
+            all_arrive(lab, "lb1", mark, many)
+            assert not kept(lab, "lb2", mark)
         all_arrive(lab, "lb2", mark, many)
     finally:
         lab.on(
@@ -193,12 +199,11 @@ def test_a_full_disk_of_a_sender_loses_nothing(lab: Stack) -> None:
     try:
         stream(lab, mark, many)
         wait_for("the first log lines to reach lb1", lambda: kept(lab, "lb1", mark), 20)
-        lab.on("web1", f"dd if=/dev/zero of={queues}/filler bs=4k status=none || true")
-        journal = "journalctl -q -n 20 -u cluster-log-sender"
-        wait_for("the sender to wait for space", lambda: "is full" in lab.on("web1", journal), 30, every=0.5)
-        wait_for("web1 to finish logging its lines", lambda: not streaming(lab), 60, every=0.5)
-        assert len(kept(lab, "lb1", mark)) < many
-        lab.on("web1", f"rm {queues}/filler")
+        with injected(lab, "logs/sender/disk-full", "web1"):
+            journal = "journalctl -q -n 20 -u cluster-log-sender"
+            wait_for("the sender to wait for space", lambda: "is full" in lab.on("web1", journal), 30, every=0.5)
+            wait_for("web1 to finish logging its lines", lambda: not streaming(lab), 60, every=0.5)
+            assert len(kept(lab, "lb1", mark)) < many
         for receiver in ("lb1", "lb2"):
             all_arrive(lab, receiver, mark, many)
         this_start = "_SYSTEMD_INVOCATION_ID=$(systemctl show -P InvocationID cluster-log-sender)"
@@ -273,7 +278,7 @@ def test_requests_are_in_the_collected_log_of_the_web_server(lab: Stack) -> None
 
     lab.on("web1", f'python3 -c "{get.format(0, many)}"')
     wait_for("all requests to appear in the nginx log on lb1", lambda: len(came()) >= many, 20, every=0.5)
-    lab.on("web1", "systemctl kill --signal=KILL cluster-log-sender")
+    kill_sender(lab)
     lab.on("web1", f'python3 -c "{get.format(many, many + 1)}"')
     wait_for("the request that was made after the sender was killed", lambda: str(many) in came(), 30, every=0.5)
     assert set(came()) == set(map(str, range(many + 1)))
