@@ -31,4 +31,4 @@ def expired(ends: float) -> str:
         return ""
     if folder := os.environ.get("RUNTIME_DIRECTORY"):  # set by systemd
         Path(folder, MARKER).touch()
-    return "the certificate has expired, and `cluster up` renews it"
+    return "the certificate has expired (renew it with `cluster up`)"
