@@ -1,6 +1,7 @@
 """Record on the control machine which real (not lab) machines have the data of each database.
 
-A machine that is deleted from the topology is no longer contacted, so only this record shows that it has data.
+`cluster` does not contact a machine that was deleted from the topology. Only this record shows that such a machine
+still holds data.
 """
 
 import json
@@ -8,7 +9,7 @@ from collections.abc import Collection, Mapping
 from typing import Any
 
 from cluster_cli.base.errors import ClusterError, Exit
-from cluster_cli.base.files import write_private
+from cluster_cli.base.files import replace
 from cluster_cli.operations.existing.data_directory import Data
 from cluster_cli.operations.existing.databases import phrase
 from cluster_cli.render.workspace import Workspace
@@ -76,14 +77,26 @@ def address(workspace: Workspace, node: str) -> str:
 
 
 def stored(workspace: Workspace) -> dict[str, dict[str, str]]:
-    """Return the addresses of the machines with data, by database and node."""
+    """Return the addresses of the machines with data, by database and node.
+
+    Raises ClusterError if the record exists, but cannot be read.
+    """
+    path = workspace.paths.state / FILE
     try:
-        return dict(json.loads((workspace.paths.state / FILE).read_text()))
-    except (OSError, ValueError):
+        return dict(json.loads(path.read_text()))
+    except FileNotFoundError:
         return {}
+    except (OSError, TypeError, ValueError) as error:
+        raise ClusterError(
+            "the record of the machines that hold database data cannot be read",
+            where=str(path),
+            why=str(error),
+            hint="check that each database in the topology still lists a node that has its data. Then delete this "
+            "file, and run the same command again",
+        ) from None
 
 
 def store(workspace: Workspace, record: Mapping[str, Mapping[str, str]]) -> None:
     """Write the record if it has changed."""
     if record != stored(workspace):
-        write_private(workspace.paths.state / FILE, json.dumps(record))
+        replace(workspace.paths.state / FILE, json.dumps(record).encode())

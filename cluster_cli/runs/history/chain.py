@@ -1,12 +1,12 @@
 """The history of a cluster, protected against manipulation: JSON lines, each with the digest of the previous one.
 
 Lines are only appended, under a lock, and are written to disk before the work starts. A line has `n` (its number,
-from 1), `previous` (SHA-256 of the previous line, empty in the first), `at` and `what`:
+from 1), `previous` (SHA-256 of the previous line, empty in the first), `at` and `what`. The values of `what` are:
 
-started  a run started: user, origin, arguments, topology
-ended    it ended: exit code, and the digest of its journal
-reported its report was written: the digest of the report
-pruned   directories of old runs were deleted
+started   A run started. The line has its user, origin, arguments and topology.
+ended     A run ended. The line has its exit code, and the digest of its journal.
+reported  The report of a run was written. The line has its digest.
+pruned    The directories of old runs were deleted.
 """
 
 import fcntl
@@ -61,7 +61,8 @@ def add(path: Path, what: str, facts: Mapping[str, object]) -> Head:
             **facts,
         }
         line = json.dumps(record, ensure_ascii=False, separators=(",", ":"), default=str).encode()
-        os.write(file, line + b"\n")
+        with os.fdopen(file, "ab", closefd=False) as buffered:  # unlike os.write, it writes everything or fails
+            buffered.write(line + b"\n")
         os.fsync(file)
         return Head(chain_id([*lines, line]), int(str(record["n"])), digest(line))
 

@@ -129,6 +129,21 @@ def test_files_are_restored(tmp_path: Path) -> None:
 
 
 @pytest.mark.usefixtures("own_ledger")
+@pytest.mark.parametrize("target", ["own.conf", "missing.conf"])
+def test_a_replaced_link_is_restored_as_a_link(tmp_path: Path, target: str) -> None:
+    path = tmp_path / "service.conf"
+    (tmp_path / "own.conf").write_text("of the user")
+    path.symlink_to(target)
+    ledger.record_files([str(path)])
+    path.unlink()
+    path.write_text("of the cluster")
+    for _ in range(2):  # an interrupted `down` is repeated
+        undo.restore_files(ledger.read())
+        assert path.readlink() == Path(target)
+    assert (tmp_path / "own.conf").read_text() == "of the user"
+
+
+@pytest.mark.usefixtures("own_ledger")
 def test_modes_are_restored(tmp_path: Path) -> None:
     path = tmp_path / "kept.conf"
     path.touch(mode=0o640)

@@ -61,3 +61,11 @@ def test_the_record_of_machines_with_data_is_updated_when_nodes_change() -> None
 
 def test_a_database_can_start_empty_on_its_reinstalled_machines() -> None:
     assert check_databases(workspace(OLD, 1), dict.fromkeys(OLD, EMPTY)) == ()
+
+
+def test_a_damaged_record_stops_the_run() -> None:
+    new = workspace(NEW, 4)
+    (new.paths.state / data_machines.FILE).write_text('{"main": {"db1"')
+    with pytest.raises(ClusterError, match="cannot be read") as caught:
+        check_databases(new, dict.fromkeys(NEW, EMPTY))
+    assert data_machines.FILE in caught.value.where

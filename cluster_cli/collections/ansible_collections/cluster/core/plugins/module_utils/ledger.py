@@ -3,6 +3,7 @@
 /var/lib/cluster/ledger.json lists, by kind:
 - created: files that did not exist before
 - replaced: files whose originals are kept in /var/lib/cluster/originals
+- links: symbolic links that were replaced by files, each with its target
 - packages: installed packages
 - services: started services
 - tables: loaded nftables tables
@@ -13,7 +14,7 @@
 Other files in the same directory:
 - files.json: the SHA-256 digest of each file that the cluster wrote
 - before.json: the state of the node before the first change (module_utils/initial_state.py)
-- accepted.json: existing services that the user allowed to be replaced
+- accepted.json: existing services that the cluster may replace, with the user's consent
 """
 
 import json
@@ -25,7 +26,7 @@ from ansible_collections.cluster.core.plugins.module_utils import initial_state
 FOLDER = "/var/lib/cluster"
 LEDGER = os.path.join(FOLDER, "ledger.json")
 ORIGINALS = os.path.join(FOLDER, "originals")
-KINDS = ("created", "replaced", "packages", "services", "tables", "modes", "removed", "taken_over")
+KINDS = ("created", "replaced", "links", "packages", "services", "tables", "modes", "removed", "taken_over")
 
 
 def read():
@@ -85,14 +86,27 @@ def record_files(paths):
     ledger = read()
     new = [path for path in dict.fromkeys(paths) if path not in ledger["created"] + ledger["replaced"]]
     for path in new:
+        if os.path.islink(path):
+            ledger["links"].append([path, os.readlink(path)])
         if os.path.exists(path):
             os.makedirs(ORIGINALS, mode=0o700, exist_ok=True)
             copy_with_owner(path, original_path(path))
+            flush(original_path(path), ORIGINALS)
             ledger["replaced"].append(path)
         else:
             ledger["created"].append(path)
     if new:
         write(ledger)
+
+
+def flush(*paths):
+    """Write files and directories to disk, so that they survive a power loss."""
+    for path in paths:
+        handle = os.open(path, os.O_RDONLY)
+        try:
+            os.fsync(handle)
+        finally:
+            os.close(handle)
 
 
 def record_modes(paths):

@@ -123,7 +123,7 @@ def reinstall(module, packages):
 
 
 def restore_files(changes):
-    """Delete the files that the cluster created, and restore those that it replaced."""
+    """Delete the files that the cluster created, and restore the files and links that it replaced."""
     for path in changes["created"]:
         if os.path.lexists(path):
             os.unlink(path)
@@ -136,6 +136,11 @@ def restore_files(changes):
             else:
                 ledger.copy_with_owner(kept, path + ".cluster-old")
                 os.rename(path + ".cluster-old", path)
+    for path, target in changes["links"]:
+        if os.path.lexists(path):
+            os.unlink(path)
+        os.makedirs(os.path.dirname(path), exist_ok=True)
+        os.symlink(target, path)
 
 
 def restore_modes(changes):
