@@ -104,8 +104,8 @@ def rejoin(site: str, clone: bool, **rest: Any) -> None:
 def writes(site: str, sql: bool, cluster: Path, output: str) -> None:
     """List the writes of SITE that never reached the active site. `cluster site rejoin` saved them.
 
-    Read them before you apply them: an update overwrites newer values of its row, and an insert
-    fails if its key is in use by now.
+    Review the writes before you apply them. A saved UPDATE can overwrite newer data, and a saved
+    INSERT fails if another row now has the same key.
 
     For a share, the command lists the files that `cluster site rejoin` replaced or deleted on SITE.
     Not every file is a lost write. Some are old versions of files that changed on the active site.

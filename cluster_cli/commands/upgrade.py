@@ -36,18 +36,18 @@ def command(context: click.Context, /, **options: Any) -> None:
     First, the command shows the plan: the versions now and afterwards, the order of the
     nodes, and what clients will notice. You must type the cluster's name to start.
 
-    One node is upgraded at a time. The load balancers stop using it, its packages are
-    installed, its services are tested, and it serves clients again. In each service, the
-    nodes that take writes or hold a virtual IP are upgraded last, after another node has
-    taken over from them.
+    One node is upgraded at a time. The command takes the node out of the load balancers,
+    installs the updates, tests its services, and puts it back. In each service, the nodes
+    that take writes or hold a virtual IP are upgraded last, after another node has taken
+    over from them.
 
     The first failure ends the upgrade. The node gets its previous versions back if the
     package mirrors still have them. Repeat the command to continue, even after an
     interruption. Packages on hold (apt-mark hold) are not changed.
 
-    With --release, each container of a lab is recreated in turn, and gets its data from the
-    other nodes. Outside a lab, machines are upgraded in place. You can instead replace each
-    machine with `cluster node replace`, in the order that the plan shows.
+    With --release, machines are upgraded in place. You can instead replace each machine with
+    `cluster node replace`, in the order that the plan shows. In a lab, --release recreates
+    each container, which then copies its data from the other nodes.
 
     \b
     cluster upgrade --dry-run              show the plan for security updates

@@ -49,7 +49,7 @@ def command(
     detail: "Detail",
     output: str,
 ) -> None:
-    """Test every node as its clients see it, and change nothing.
+    """Test every node from a client's point of view, and change nothing.
 
     For each node, the command runs the testinfra tests of the Ansible roles that the node has.
     The nodes are tested in parallel. The exit code is 5 if a test fails.

@@ -10,7 +10,7 @@ MB = 1_000_000
 
 
 def status() -> dict[str, Any]:
-    """Return whether this member leads, follows or has no majority, the size of its data, and whether it is full.
+    """Return this member's state (leader, follower or without majority), its size, and whether it is full.
 
     If one member is full, the cluster refuses writes until that member is defragmented.
     """
@@ -32,6 +32,6 @@ def healthy() -> None:
 
 
 def leads() -> None:
-    """Raise RefusedError unless this member is the leader. A rolling restart uses this to restart it last."""
+    """Raise RefusedError unless this member is the leader. A rolling restart changes the leader last."""
     if status()["state"] != "leader":
         raise RefusedError("this member is not the leader")

@@ -1,8 +1,9 @@
 """Allow or refuse writes at this node's copy (brick) of a share that has two sites.
 
-Both volumes have the option `features.read-only`, so every brick starts read-only. Changing an option needs the
-other nodes of the pool, but a site that is cut off must stop without them. So this node overrides the option in
-its own volume files, for as long as a flag in /run exists. Only cluster-sites.service creates that flag.
+Both volumes have the option `features.read-only`, so every brick starts read-only. An option can only be
+changed with the other nodes of the pool, but a node that is cut off must be able to refuse writes on its own. So
+this node overrides the option in its own volume files, for as long as a flag in /run exists. Only
+cluster-sites.service creates that flag.
 """
 
 import glob
@@ -77,7 +78,7 @@ def apply_flag(share: str) -> bool:
 def apply_flags(settings: Settings) -> None:
     """Apply the flags again after GlusterFS has written new volume files.
 
-    The settings are used instead of `is_guarded`, because GlusterFS stores a changed option only afterwards.
+    This uses the settings instead of `is_guarded`, because GlusterFS has not stored a changed option yet.
     """
     for share in settings.own_shares:
         if share.has_two_sites:
@@ -85,7 +86,7 @@ def apply_flags(settings: Settings) -> None:
 
 
 def wait_until_decided(share: str) -> None:
-    """Wait until cluster-sites.service allows writes to a running share, or says that the other site is active.
+    """If the share runs, wait until cluster-sites.service allows writes or finds the other site active.
 
     Call this before the volume becomes read-only by default. Raises RefusedError.
     """

@@ -44,7 +44,7 @@ def best_source(
 ) -> CopySource | None:
     """Return the best source, or None if no node has all transactions of the copy.
 
-    The current source is kept, except in two cases: it fails, or it is the primary and a replica is available. A
+    The current source is kept until it fails. But the primary is replaced as soon as a replica is available. A
     node whose binary logs begin after the copy's position, for example because it was cloned, is the last resort.
 
     Args:

@@ -1,4 +1,4 @@
-"""TLS settings of test clients. They trust the cluster's CA, or the chain of a certificate from files or ACME."""
+"""TLS settings of test clients. They trust the cluster's CA, unless a certificate has another issuer."""
 
 from dataclasses import dataclass
 from functools import cache
@@ -50,7 +50,7 @@ def certificate_of(node: Any, frontend: dict[str, Any]) -> dict[str, Any]:
 
 
 def given_chain(node: Any, declared: dict[str, Any]) -> str:
-    """Return the chain of a certificate from files or ACME, empty if there is none yet."""
+    """Return the chain of a certificate that the user or an ACME server supplied; empty if there is none yet."""
     if declared["source"] == "files":
         return certificate_from_files(
             Path(declared["certificate"]), Path(declared["key"]), node.vars["cluster_name"]

@@ -17,7 +17,7 @@ from pathlib import Path
 from typing import Any, TextIO
 
 LOCK_FILE = "/run/cluster-run.json"
-MARK = "CLUSTER_RUN"  # environment variable of processes that Ansible starts on a node: the name of the run
+MARK = "CLUSTER_RUN"  # this environment variable holds the run's name in every process that Ansible starts
 Row = dict[str, Any]
 
 
@@ -67,8 +67,8 @@ def renew(request: Row, file: TextIO, found: Row, now: float) -> Row:
     """Extend the lock.
 
     The lock is missing if the node restarted, or if another run took and released it meanwhile. A missing lock is
-    taken again only if the request sets `again`. The caller sets `again` if its lease cannot have expired,
-    because a restart is then the only explanation.
+    taken again only if the request sets `again`. The caller sets `again` if its lease is still valid,
+    because then only a restart can have removed the lock.
     """
     if found and found["run"] != request["run"]:
         return taken(found, now)

@@ -29,7 +29,7 @@ from cluster_node.sites.shares.sender import MODULE, SILENT_SECONDS
 
 CONNECT_SECONDS, ANSWER_SECONDS, LOCK_SECONDS = 2.0, 15.0, 10.0
 INCOMPLETE, VANISHED = 23, 24  # exit codes of rsync; the second means that files were deleted while it ran
-# If a file vanishes just before its attributes are read, rsync reports an error instead.
+# rsync's messages about vanished files. If a file vanishes just before its attributes are read, it exits with 23.
 ABOUT_VANISHED = re.compile(
     r"rsync: \[sender\] .*\((2|116)\)$|file has vanished|directory has vanished|rsync (error|warning): some files"
 )
@@ -54,7 +54,7 @@ IsWanted = Callable[[], bool]
 
 @dataclass(frozen=True)
 class Job:
-    """A change of this site.
+    """A change to the files of this site: copy them from the other site, or mark them as its own.
 
     Attributes:
         record: The record that calls for the change.
@@ -150,8 +150,8 @@ def run_rsync(
 ) -> tuple[int, str]:
     """Run rsync, and return its exit code and its first error.
 
-    `descriptors` are those of the share and of the lock. rsync inherits the lock, so that no other node gets it
-    while one of its processes can still write.
+    `descriptors` are those of the share and of the lock. rsync inherits the lock, so no other node can take the
+    lock while an rsync process can still write.
     """
     near, far = socket.socketpair()
     with near, far, tempfile.TemporaryFile("w+", encoding="utf-8", errors="replace") as messages:

@@ -19,7 +19,7 @@ PEER = ("peer", 1)
 
 
 class World:
-    """A node with one peer. `loss` returns the share of the probes of a target that are lost."""
+    """A node with one peer. `loss(target)` is the probability that a probe to that target is lost."""
 
     def __init__(self, servers=5, seed=0):
         self.chance, self.loss, self.sent = random.Random(seed), lambda _: 0, []
@@ -47,7 +47,7 @@ def test_servers_that_never_answer_do_not_make_a_node_isolated():
     assert set(world.run(300, lambda _: 1)) == {""}
 
 
-def test_a_dead_peer_is_no_problem_and_the_probes_of_servers_end():
+def test_a_dead_peer_is_no_problem_and_the_node_stops_probing_servers():
     world = World()
     assert set(world.run(20, lambda target: target == PEER)) == {""}
     assert (set(world.run(50, lambda target: target == PEER)), set(world.sent)) == ({""}, {PEER})
@@ -103,7 +103,7 @@ def test_a_hang_and_packet_loss_only_lower_the_priority():
 
 
 @pytest.mark.parametrize(("confirms", "later"), [(True, FAULT), (False, LOWEST)])
-def test_an_isolated_node_stays_without_addresses_only_if_the_load_balancer_has_no_server(confirms, later):
+def test_an_isolated_node_can_hold_addresses_again_if_its_load_balancer_reaches_a_server(confirms, later):
     assert changes(Priority(40, lambda: confirms), 100, ISOLATED) == [FAULT] * 39 + [later] * 61
 
 
@@ -128,7 +128,7 @@ while True:
 
 
 @pytest.mark.parametrize(("state", "last"), [("works", ""), ("busy", ""), ("stopped", HUNG), ("ended", "")])
-def test_only_a_service_that_sleeps_without_answering_hangs(state, last):
+def test_a_service_counts_as_hung_only_if_it_sleeps_and_does_not_answer(state, last):
     name = f"service{os.getpid()}"
     with subprocess.Popen([sys.executable, "-c", SERVER, name, state], stdout=subprocess.PIPE) as process:
         service = Service(name, ("127.0.0.1", int(process.stdout.readline())))

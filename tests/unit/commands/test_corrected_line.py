@@ -1,4 +1,4 @@
-"""If the cluster is given in the wrong place, the error has the corrected command line."""
+"""If the cluster argument is misplaced on the command line, the error suggests the correct command."""
 
 import pytest
 

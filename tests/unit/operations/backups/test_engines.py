@@ -49,7 +49,7 @@ def test_each_engine_has_backup_nodes_of_its_own(workspace: Any) -> None:
         restoring.source_node(workspace, RestoreRequest("books", node="bak1"))
 
 
-def test_running_databases_of_both_engines_can_be_restored(workspace: Any) -> None:
+def test_a_database_of_either_engine_can_be_restored_in_place(workspace: Any) -> None:
     for name in ("books", "main"):
         assert in_place.selected_database(workspace, RestoreRequest(name)).name == name
 
