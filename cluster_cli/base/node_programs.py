@@ -12,7 +12,8 @@ from cluster_cli.base.paths import shipped
 PACKAGE = "cluster_node"
 VALIDATE = "python3 -m py_compile %s"
 CALL = '\n\nif __name__ == "__main__":\n    raise SystemExit(main())\n'
-# The program writes no bytecode: `cluster up` would mistake the new files for manual changes and apply all roles.
+# The program writes no bytecode, because `cluster up` would mistake new files for manual changes. The Ansible
+# module `managed_files` compiles it instead.
 START = '''"""Start the program."""
 
 import sys

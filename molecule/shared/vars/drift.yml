@@ -6,7 +6,7 @@
 drift_role: "{{ role_tested | default(lookup('ansible.builtin.env', 'MOLECULE_SCENARIO_NAME') | split('-') | first) }}"
 
 # Shell command that lists all of drift_files with their checksums.
-drift_show_files: find {{ drift_files | join(' ') }} -type f -exec sha256sum {} + | sort -k 2
+drift_show_files: find {{ drift_files | join(' ') }} -type f ! -name '*.pyc' -exec sha256sum {} + | sort -k 2
 
 # Shell command whose output changes if the service is started, stopped or reloaded.
 drift_show_service: >-

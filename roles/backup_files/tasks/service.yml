@@ -10,6 +10,5 @@
       - "{{ backup_files_authority }}"
     reload: false
     canary: true # nodes may restart in parallel, because the backup node repeats an interrupted copy
-    healthy: >-
-      python3 -c 'import socket; socket.create_connection(("{{ backup_files_address }}", {{ backup_files_port }}), 1)'
+    healthy: timeout 1 bash -c '</dev/tcp/{{ backup_files_address }}/{{ backup_files_port }}'
     timeout: 60

@@ -10,6 +10,5 @@
       - "{{ backup_source_authority }}"
     reload: false
     canary: true # nodes may restart in parallel, because an interrupted copy can be repeated
-    healthy: >-
-      python3 -c 'import socket; socket.create_connection(("{{ backup_source_address }}", {{ backup_source_port }}), 1)'
+    healthy: timeout 1 bash -c '</dev/tcp/{{ backup_source_address }}/{{ backup_source_port }}'
     timeout: 60

@@ -3,8 +3,7 @@
   cluster.core.service_config:
     service: "{{ __doorbell_service }}"
     restart_config: ["{{ __doorbell_unit }}", "{{ __doorbell_program }}"]
-    healthy: >-
-      python3 -c 'import socket; socket.create_connection(("{{ doorbell_address }}", {{ doorbell_port }}), 1)'
+    healthy: timeout 1 bash -c '</dev/tcp/{{ doorbell_address }}/{{ doorbell_port }}'
     timeout: 60
 
 - name: Run the program that stops a server with a full disk

@@ -77,9 +77,10 @@ __haproxy_healthy: >-
   { echo "no process with the new configuration answers on port {{ haproxy_stats['port'] }}" >&2; exit 1; }
 
 # Prints the state of each server that may get connections. The check status INI means that the server has not been checked yet
-# (haproxy's management guide, "show stat").
+# (haproxy's management guide, "show stat"). The master process is asked first, because its "@1" is always the newest worker.
 __haproxy_server_states: >-
-  echo "show stat -1 4 -1" | socat - /run/haproxy/admin.sock | awk -F, '$2 && !/^#/ && $18 !~ /^(MAINT|DRAIN)/
+  { echo "@1 show stat -1 4 -1" | socat - /run/haproxy-master.sock | grep , ||
+  echo "show stat -1 4 -1" | socat - /run/haproxy/admin.sock; } | awk -F, '$2 && !/^#/ && $18 !~ /^(MAINT|DRAIN)/
   {print ($37 ~ /INI/ ? "starting" : $18 ~ /^DOWN/ ? "down" : "up") " servers of " $1 "/" $2}'
 
 # Succeeds if the node holds a virtual IP.

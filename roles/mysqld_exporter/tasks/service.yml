@@ -9,6 +9,5 @@
       - "{{ __mysqld_exporter_web }}"
     reload: false
     canary: true # nodes may restart in parallel, because no client traffic passes through the exporter
-    healthy: >-
-      python3 -c 'import socket; socket.create_connection(("{{ mysqld_exporter_address }}", {{ mysqld_exporter_port }}), 1)'
+    healthy: timeout 1 bash -c '</dev/tcp/{{ mysqld_exporter_address }}/{{ mysqld_exporter_port }}'
     timeout: 30

@@ -4,8 +4,7 @@
     service: "{{ __nfs_ganesha_unit }}"
     restart_config: ["{{ __nfs_ganesha_config }}", "{{ __nfs_ganesha_folder }}/{{ __nfs_ganesha_unit }}.service"]
     reload: false
-    healthy: >-
-      python3 -c 'import socket; socket.create_connection(("{{ nfs_ganesha_address }}", 2049), 1)'
+    healthy: timeout 1 bash -c '</dev/tcp/{{ nfs_ganesha_address }}/2049'
     # The server that clients use is restarted last.
     carries: ss -Hnt state established 'sport = :2049' | wc -l
     timeout: 30

@@ -14,6 +14,5 @@
     restart_config: ["{{ __node_exporter_arguments }}", "{{ __node_exporter_sandbox }}", "{{ __node_exporter_web }}"]
     reload: false
     canary: true
-    healthy: >-
-      python3 -c 'import socket; socket.create_connection(("{{ node_exporter_address }}", {{ node_exporter_port }}), 1)'
+    healthy: timeout 1 bash -c '</dev/tcp/{{ node_exporter_address }}/{{ node_exporter_port }}'
     timeout: 30

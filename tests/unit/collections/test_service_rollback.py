@@ -168,3 +168,13 @@ def test_an_answer_of_the_old_process_does_not_count(node: Node, monkeypatch: py
     monkeypatch.setattr(node, "run_command", slow)
     monkeypatch.setattr(service_config.time, "sleep", sleep)
     assert "was undone" in node.change("bad")
+
+
+def test_there_is_no_wait_for_old_processes_if_they_fail_the_check(
+    node: Node, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    """The health checks of load balancers ask for the mark of the new configuration."""
+    pauses: list[float] = []
+    monkeypatch.setattr(service_config.time, "sleep", pauses.append)
+    node.used = "another mark"
+    assert (node.change("good 2"), pauses) == ("", [])

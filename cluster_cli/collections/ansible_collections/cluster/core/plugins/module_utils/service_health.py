@@ -7,6 +7,7 @@ import time
 from ansible_collections.cluster.core.plugins.module_utils import ledger
 
 COMMANDS = os.path.join(ledger.FOLDER, "health.json")  # the last health command of each service
+SHORTEST_PAUSE, LONGEST_PAUSE = 0.05, 0.5  # seconds between two checks
 
 
 class Health:
@@ -28,11 +29,13 @@ class Health:
         """
         deadline = time.monotonic() + (self.seconds if seconds is None else seconds)
         while True:
-            expired = time.monotonic() > deadline
+            began = time.monotonic()
+            expired = began > deadline
             problem = self.problem() or lost_group(working, self.states() if working else {}, expired)
             if expired or not problem:
                 return problem
-            time.sleep(0.1)
+            # Pause as long as the check took, so that a slow check leaves processor time for the service.
+            time.sleep(min(max(SHORTEST_PAUSE, time.monotonic() - began), LONGEST_PAUSE))
 
     def problem(self):
         """Return what the health command reports; empty if it succeeds."""

@@ -10,6 +10,7 @@ import tempfile
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cluster.core.plugins.module_utils import (
+    bytecode,
     file_digests,
     folders,
     ledger,
@@ -27,6 +28,7 @@ description:
   - The digest of each file is recorded on the node, so that manual changes can be detected.
   - The previous versions are kept in /run until M(cluster.core.service_config) has applied the new ones.
   - A target that is a mount point, such as /etc/hosts in a container, is written in place.
+  - Python modules that have a C(folder) are compiled, so that their program starts faster.
 options:
   files:
     description: The files, in the order in which they are replaced.
@@ -245,6 +247,9 @@ def main():
     for item in kept:
         if module.set_fs_attributes_if_different(attributes(module, item, item["path"]), changed=False):
             changed.append(item["path"])
+    for item in () if module.check_mode else module.params["files"]:
+        if item["folder"] and item["validate"] == PYTHON and item["state"] == "present":
+            bytecode.update(item["path"])
     module.exit_json(changed=bool(changed), paths=changed, diff=diff)
 
 

@@ -188,7 +188,7 @@ class Service:
                 key for key, paths in lists.items() if record.get(key) != checksums[key] or newest(paths) > read_at
             }
         started = start_time(self.state.get(STARTED, ""))
-        return {key for key, paths in lists.items() if newest(paths, folders=True) >= started}
+        return {key for key, paths in lists.items() if newest(paths, with_folders=True) >= started}
 
     def needed_action(self):
         """Return the action that is needed: none, enable, start, reload or restart."""
@@ -291,11 +291,13 @@ class Service:
             self.module.fail_json(msg=msg)
         last = self.health(service_health.last_command(self.name))
         problem_before, working = "", set()
+        # If the new health check fails with the old configuration, an old process cannot pass it after the reload.
+        old_process_passes = action == "reload" and not self.health(self.params["healthy"]).problem()
         if action in INTERRUPTING:
             problem_before = last.wait(set(), BEFORE_SECONDS) if self.changed_files() else ""
             working = last.working()
         error = self.apply(action)
-        if not error and (problem := self.problem_after(action, working)):
+        if not error and (problem := self.problem_after(working, old_process_passes)):
             error = f"{self.name} is not healthy {self.params['timeout']} s after `systemctl {action}`: {problem}"
         if error:
             journal = self.journal()
@@ -304,11 +306,14 @@ class Service:
         self.record()
         self.accept()
 
-    def problem_after(self, action, working):
-        """Wait until the service is healthy after an action. Return what is wrong; empty if it is healthy."""
+    def problem_after(self, working, old_process_passes):
+        """Wait until the service is healthy after an action. Return what is wrong; empty if it is healthy.
+
+        If a process with the old configuration could pass the check, repeat the check when that process is gone.
+        """
         health = self.health(self.params["healthy"])
         problem = health.wait(working)
-        if problem or action != "reload":
+        if problem or not old_process_passes:
             return problem
         time.sleep(OLD_PROCESS_SECONDS)
         return health.wait(working)

@@ -1,0 +1,38 @@
+"""Compile the modules of installed Python programs in advance.
+
+Most programs cannot write to their own directory, so Python would compile them at every start. The files have the
+format of PEP 552 with a checked hash, so Python ignores them if the source changes. Each file ends with its own
+digest, which Python does not read. A damaged or edited file is therefore noticed, and written again.
+"""
+
+import hashlib
+import importlib.util
+import marshal
+import os
+from contextlib import suppress
+
+from ansible_collections.cluster.core.plugins.module_utils import previous_files
+
+CHECKED_HASH = (0b11).to_bytes(4, "little")
+DIGEST_BYTES = 32
+
+
+def update(path):
+    """Write the bytecode of a module, unless it is up to date. The program also works if that fails."""
+    with suppress(OSError):
+        with open(path, "rb") as handle:
+            source = handle.read()
+        header = importlib.util.MAGIC_NUMBER + CHECKED_HASH + importlib.util.source_hash(source)
+        target = importlib.util.cache_from_source(path)
+        if not is_intact(target, header):
+            content = header + marshal.dumps(compile(source, path, "exec", dont_inherit=True))
+            content += hashlib.sha256(content).digest()
+            info = os.stat(path)
+            previous_files.replace(target, content, info.st_mode & 0o666, info.st_uid, info.st_gid)
+
+
+def is_intact(path, header):
+    """Return whether a file of bytecode has this header, and matches its digest."""
+    stored = (previous_files.read(path) or [b""])[0]
+    content, digest = stored[:-DIGEST_BYTES], stored[-DIGEST_BYTES:]
+    return content.startswith(header) and hashlib.sha256(content).digest() == digest
