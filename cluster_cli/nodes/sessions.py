@@ -2,12 +2,14 @@
 
 First contact opens a session on each node: a Python process that runs all later programs, because starting a
 process takes longer than most of the programs. Without a session, a program runs in a new process.
+
+While Ansible runs, the sessions are closed. Each is opened again by the next program for its node.
 """
 
 import json
 import subprocess
-from collections.abc import Iterable
-from contextlib import suppress
+from collections.abc import Iterable, Iterator, Sequence
+from contextlib import contextmanager, suppress
 from pathlib import Path
 from tempfile import TemporaryFile
 from threading import Lock, Timer
@@ -83,6 +85,7 @@ class Session:
 
 
 _open: dict[tuple[str, str], Session] = {}  # by control directory and node, like the shared connections of SSH
+_to_reopen: dict[tuple[str, str], Host] = {}
 
 
 def importing(module: ModuleType, program: str) -> str:
@@ -125,6 +128,8 @@ def run(host: Host, program: str, *, timeout: float = 20, options: Iterable[str]
     Args:
         options: The SSH options to use if a new connection is needed.
     """
+    if _to_reopen.pop(key_of(host), None):
+        return begin(host, ssh.as_root(host, INTERPRETER), program, timeout=timeout, options=options)
     session = _open.get(key_of(host))
     ready = session and session.process.poll() is None
     # If the session is busy, use a new process: a renewal of the lock must not wait for another program.
@@ -139,9 +144,21 @@ def run(host: Host, program: str, *, timeout: float = 20, options: Iterable[str]
     return ssh.run(host, NEW_PROCESS, stdin=program, timeout=timeout, options=options)
 
 
+@contextmanager
+def suspended(hosts: Sequence[Host]) -> Iterator[None]:
+    """Close the sessions of these nodes for a block. If the block succeeds, they are opened again when needed."""
+    closed = {key_of(host): host for host in hosts if key_of(host) in _open or key_of(host) in _to_reopen}
+    close(hosts)
+    yield
+    _to_reopen.update(closed)
+
+
 def close(hosts: Iterable[Host]) -> None:
     """Close the sessions of these nodes."""
-    ended = [session for host in hosts if (session := _open.pop(key_of(host), None))]
+    keys = [key_of(host) for host in hosts]
+    for key in keys:
+        _to_reopen.pop(key, None)
+    ended = [session for key in keys if (session := _open.pop(key, None))]
     for session in ended:
         session.hang_up()
     for session in ended:

@@ -86,8 +86,11 @@ def converge(
         redact: Removes secrets from output and files.
         own: Only if the single stage is a playbook of the user: the settings for that playbook.
     """
-    sessions.close(inventory.hosts)  # Ansible may restart services that the sessions depend on
-    with scratch() as data, Output(folder / "ansible.log" if debug else None, redact) as words:
+    with (
+        sessions.suspended(inventory.hosts),  # Ansible may restart services that the sessions depend on
+        scratch() as data,
+        Output(folder / "ansible.log" if debug else None, redact) as words,
+    ):
         inventory_file = (own.inventory_folder(data) if own else folder) / "inventory.json"
         write_private(inventory_file, text(with_one_python(inventory) if strategy() and not own else inventory))
         brake = Brake(data / "stop", emit)

@@ -4,13 +4,11 @@ import json
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from pathlib import Path
-from shlex import join
 from typing import Any
 
 from cluster_cli.base.events import StageEnded, StageStarted
 from cluster_cli.contract.host import Host
-from cluster_cli.nodes import ssh, systemd
-from cluster_cli.nodes.sessions import importing
+from cluster_cli.nodes import sessions, ssh, systemd
 from cluster_cli.render.inventory import Inventory
 from cluster_cli.render.playbooks import with_playbooks
 from cluster_cli.render.stages import Stage
@@ -23,7 +21,7 @@ from cluster_cli.runs.run import Run
 from cluster_cli.security.secrets.store import Secrets
 from cluster_cli.topology.model import Topology
 
-SOURCE = importing(systemd, Path(program.__file__).read_text())
+SOURCE = sessions.importing(systemd, Path(program.__file__).read_text())
 PAGES = "/srv/www"  # directory of web sites, written by role web
 
 
@@ -93,7 +91,7 @@ def record(run: Run, work: Work, stages: Sequence[Stage], nodes: Collection[str]
         complete = set(host.groups) == set(work.inputs[host.name])
         at = 0 if complete else work.known[host.name].at
         argument = request(run.workspace.topology, host.name, roles=roles, at=at)
-        return ssh.run(host, join(["python3", "-I", "-c", SOURCE, argument]))
+        return sessions.run(host, f"import sys\nsys.argv = {['-c', argument]!r}\n{SOURCE}")
 
     ssh.on_all(due.values(), write)  # if a node cannot write the record, the next run applies all roles there
 

@@ -46,3 +46,17 @@ def test_a_late_program_is_stopped() -> None:
     begin()
     assert sessions.run(NODE, "import time\ntime.sleep(9)", timeout=0.2).rc == 124
     assert sessions.run(NODE, PID).out == "a new process"
+
+
+def test_a_suspended_session_is_opened_again_by_the_next_program(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(ssh, "as_root", lambda _, command: command)
+    before = begin().out
+    with sessions.suspended([NODE]):
+        assert sessions.run(NODE, PID).out == "a new process"
+    after = sessions.run(NODE, PID).out
+    assert int(after) != int(before)
+    assert sessions.run(NODE, PID).out == after
+    with sessions.suspended([NODE]):
+        pass
+    sessions.close([NODE])
+    assert sessions.run(NODE, PID).out == "a new process"
