@@ -24,6 +24,8 @@ SUBNETS = "{{range .IPAM.Config}}{{.Subnet}} {{end}}"  # template of docker's `n
 RUNNING = ("running", "paused")
 DEAD = "dead"  # a container that the engine reports as running, but that has no processes; it can only be removed
 ATTEMPTS = 5  # how often `inspect` is tried, because other processes may remove the objects meanwhile
+# Eight times the usual share of processor time. If keepalived pauses for 0.3 s, another node takes its address.
+URGENT = "--cpu-shares=8192"
 PATH = "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 NetworkAddresses = Sequence[
     tuple[str, IPv4Address]
@@ -105,10 +107,16 @@ class Engine:
         flags = [] if stdin is None else ["--interactive"]
         return self.attempt("exec", *flags, container, *argv, stdin=stdin, timeout=timeout)
 
-    def node_flags(self, *, unified: bool = False) -> list[str]:
-        """Return the options of `run` for a node on this host. Set `unified` if its systemd needs cgroup v2."""
+    def node_flags(self, *, unified: bool = False, urgent: bool = False) -> list[str]:
+        """Return the options of `run` for a node on this host.
+
+        Args:
+            unified: Whether its systemd needs cgroup v2.
+            urgent: Whether it must get a processor quickly on a busy host.
+        """
         fuse = Path("/dev/fuse").exists()
         flags = node_flags(self.dialect, host.cgroup_layout(), host.ulimits(), fuse=fuse, unified=unified)
+        flags += [URGENT] if urgent and host.can_weigh_processes() else []
         return [*flags, *(self.dialect.own_share_flags if host.schedules_by_session() else ())]
 
     def run_node(self, name: str, networks: NetworkAddresses, words: Sequence[str], hint: str) -> None:

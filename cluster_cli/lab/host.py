@@ -7,6 +7,7 @@ from pathlib import Path
 
 # The process limit of a node. It is enough for a database, and the most that podman gives to a container.
 NODE_LIMIT = 32768
+ROOT_CONTROLLERS = "/sys/fs/cgroup/cgroup.subtree_control"  # those that containers can use with cgroup v2
 SBIN = os.pathsep.join([os.environ.get("PATH", ""), "/usr/local/sbin", "/usr/sbin", "/sbin"])
 
 
@@ -37,6 +38,11 @@ def schedules_by_session() -> bool:
     """
     autogroups = _read("/proc/sys/kernel/sched_autogroup_enabled").strip() == "1"
     return autogroups and cgroup_layout() in ("v1", "hybrid") and not Path("/run/systemd/system").exists()
+
+
+def can_weigh_processes() -> bool:
+    """Return whether a container can get a larger share of processor time, with the cgroup controller `cpu`."""
+    return Path("/sys/fs/cgroup/cpu/cpu.shares").exists() or "cpu" in _read(ROOT_CONTROLLERS).split()
 
 
 def ulimits(files: int | None = None, processes: int | None = None) -> dict[str, int]:

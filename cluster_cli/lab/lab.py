@@ -342,7 +342,7 @@ class Lab:
             f"--env=container_uuid={uuid.uuid4()}",  # sets the machine-id
             "--volume=/var/log/journal",  # podman's default, a tmpfs, loses the journal on a kill
             *(f"--volume={folder}" for folder in VOLUMES.get(node.suite, ())),
-            *self.engine.node_flags(unified=node.suite in UNIFIED),
+            *self.engine.node_flags(unified=node.suite in UNIFIED, urgent=node.virtual_ips),
         ]
         try:
             hint = "if the address is in use: `cluster down`, then `cluster up`"

@@ -28,6 +28,7 @@ class LabNode:
         others: Its addresses on the other networks, by the purpose of the network.
         suite: Its Debian suite.
         mariadb: Whether its image includes MariaDB.
+        virtual_ips: Whether it can hold virtual IPs.
     """
 
     name: str
@@ -35,6 +36,7 @@ class LabNode:
     others: Mapping[str, IPv4Address] = field(default_factory=dict)
     suite: str = SUITE
     mariadb: bool = False
+    virtual_ips: bool = False
 
     @property
     def addresses(self) -> dict[str, IPv4Address]:

@@ -48,6 +48,7 @@ def lab_nodes(topology: Topology) -> list[LabNode]:
     """Return the nodes of a lab with their addresses on each network."""
     separate = {purpose: separate_addresses(topology, purpose) for purpose, _ in networks(topology)}
     mariadb = suites_with_mariadb(topology)
+    holders = {node for each in topology.load_balancers.values() if each.virtual_ips for node in each.nodes}
     return [
         LabNode(
             name,
@@ -55,6 +56,7 @@ def lab_nodes(topology: Topology) -> list[LabNode]:
             {purpose: by_node[name] for purpose, by_node in separate.items() if name in by_node},
             suite_of(topology, name),
             suite_of(topology, name) in mariadb,
+            name in holders,
         )
         for name, address in cluster_addresses(topology).items()
     ]

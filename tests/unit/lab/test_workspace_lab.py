@@ -1,9 +1,11 @@
-"""Which image the nodes of a lab get."""
+"""Which image and which share of processor time the nodes of a lab get."""
 
 import pytest
 
-from cluster_cli.lab.workspace_lab import suites_with_mariadb
+from cluster_cli.lab.workspace_lab import lab_nodes, suites_with_mariadb
+from cluster_cli.render.load import load
 from cluster_cli.topology.model import Topology
+from tests.paths import ROOT
 
 GROUP = {"nodes": ["a", "b", "c"]}
 REPLICATION = {"nodes": ["d", "e"], "mode": "replication"}
@@ -28,3 +30,8 @@ def test_the_image_has_mariadb_if_all_databases_are_galera_groups(databases, sui
         databases=databases,
     )
     assert suites_with_mariadb(topology) == suites
+
+
+def test_only_nodes_that_can_hold_a_virtual_ip_are_marked():
+    topology = load(ROOT / "inventories/lab/topology.yml")
+    assert [node.name for node in lab_nodes(topology) if node.virtual_ips] == ["lb1", "lb2"]
