@@ -42,6 +42,9 @@
       - path: /etc/mysql/mariadb.conf.d/92-new-site.cnf
         content: "{{ lookup('cluster.core.template', 'new-site.cnf.j2') if galera_site else '' }}"
         state: "{{ ('kept' if __galera_saved_state.stat.exists else 'present') if galera_site else 'absent' }}"
+      - path: "{{ __galera_state_transfer_file }}"
+        content: "{{ lookup('cluster.core.template', 'state-transfer.bash.j2') }}"
+        validate: bash -n %s
       - path: /etc/systemd/system/mariadb.service.d/50-cluster.conf
         content: "{{ lookup('cluster.core.template', 'drop-in.conf.j2') }}"
         validate: ls /usr/share/zoneinfo/{{ galera_time_zone }} # the drop-in sets this time zone
