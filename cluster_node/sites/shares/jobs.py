@@ -83,8 +83,11 @@ def locked(top: int) -> Iterator[int]:
     with suppress(FileExistsError):
         os.mkdir(OWN, 0o700, dir_fd=top)
     # The owner of the share could have replaced the directory, or the lock, with a link to another place.
-    os.close(os.open(OWN, os.O_RDONLY | os.O_DIRECTORY | os.O_NOFOLLOW, dir_fd=top))
-    lock = os.open(LOCK, os.O_RDWR | os.O_CREAT | os.O_NOFOLLOW, 0o600, dir_fd=top)
+    own = os.open(OWN, os.O_RDONLY | os.O_DIRECTORY | os.O_NOFOLLOW, dir_fd=top)
+    try:
+        lock = os.open(LOCK, os.O_RDWR | os.O_CREAT | os.O_NOFOLLOW, 0o600, dir_fd=own)
+    finally:
+        os.close(own)
 
     def take() -> bool:
         try:
