@@ -50,7 +50,7 @@ def await_interrupted(workspace: Workspace, lease: Lease, replies: Mapping[str, 
     """Wait for remaining commands of an interrupted run. The nodes kill them after END_SECONDS."""
     busy = {name: reply for name, reply in replies.items() if reply.get("remaining")}
     for name, reply in busy.items():
-        notify(name, f"waiting for `{reply['remaining'][0]}` of an interrupted run")
+        notify(name, f"waiting for `{reply['remaining'][0]}` of an earlier run")
     for run in {str(reply["interrupted"]) for reply in busy.values()}:
         hosts = [workspace.host(name) for name, reply in busy.items() if reply["interrupted"] == run]
         lease.ask(hosts, "end", run=run, seconds=END_SECONDS)
