@@ -6,6 +6,7 @@ import datetime
 # ActiveEnterTimestamp is not used: it is the end of the start, which is minutes later if a database recovers.
 STARTED = "InactiveExitTimestamp"
 SHOW = ("systemctl", "show", "--timestamp=us+utc")
+WITHOUT_SYSV = {"SYSTEMCTL_SKIP_SYSV": "1"}  # skips the links in /etc/rc?.d, which cost two more daemon-reloads
 
 
 def systemctl(module, *words):

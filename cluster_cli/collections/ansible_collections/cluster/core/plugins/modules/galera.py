@@ -15,6 +15,7 @@ from ansible_collections.cluster.core.plugins.module_utils.galera_data import (
     restore_data,
     set_aside,
 )
+from ansible_collections.cluster.core.plugins.module_utils.systemctl import WITHOUT_SYSV
 
 DOCUMENTATION = r"""
 module: galera
@@ -126,7 +127,7 @@ class Node:
         if self.module.params["aside"] or (not begin and has_orphaned_tables()):
             self.aside = set_aside()
         self.create_data_directory(filled=begin)
-        self.module.run_command(["systemctl", "enable", UNIT])
+        self.module.run_command(["systemctl", "enable", UNIT], environ_update=WITHOUT_SYSV)
         self.module.run_command(["systemctl", "reset-failed", UNIT])
         if begin:
             self.allow_bootstrap()

@@ -8,7 +8,13 @@ import time
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cluster.core.plugins.module_utils import ledger, previous_files, service_health
 from ansible_collections.cluster.core.plugins.module_utils.file_changes import checksum, newest
-from ansible_collections.cluster.core.plugins.module_utils.systemctl import SHOW, STARTED, start_time, systemctl
+from ansible_collections.cluster.core.plugins.module_utils.systemctl import (
+    SHOW,
+    STARTED,
+    WITHOUT_SYSV,
+    start_time,
+    systemctl,
+)
 
 DOCUMENTATION = r"""
 module: service_config
@@ -119,7 +125,6 @@ UNITS = "/etc/systemd/system/"
 INTERRUPTING = ("reload", "restart")
 BEFORE_SECONDS = 2  # time limit of the health check before a change; a healthy service answers within it
 OLD_PROCESS_SECONDS = 1  # after a reload, processes with the previous configuration may still answer for a moment
-WITHOUT_SYSV = {"SYSTEMCTL_SKIP_SYSV": "1"}  # skips the links in /etc/rc?.d, which cost two more daemon-reloads
 PROPERTIES = (
     "ActiveState",
     STARTED,
