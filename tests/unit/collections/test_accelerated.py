@@ -29,7 +29,7 @@ PLAY = r"""
         in_yaml: '{{ "a\tb" }}'
         in_file: "{{ lookup('cluster.core.template', 'tab.j2') }}"
 """
-# Ansible's collectors in the strategy's FACTS provide these.
+# The module `node_facts` provides these.
 GATHERED = {"default_ipv4", "distribution_major_version", "hostname", "virtualization_role", "virtualization_type"}
 
 

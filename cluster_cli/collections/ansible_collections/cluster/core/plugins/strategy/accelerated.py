@@ -27,8 +27,6 @@ description:
 author: the cluster maintainers
 """
 
-FACTS = ["!all", "!min", "distribution", "network", "platform", "virtual"]
-
 
 class StrategyModule(StrategyMixin, Linear):  # type: ignore[misc]
     """See the documentation above."""
@@ -42,7 +40,7 @@ class StrategyModule(StrategyMixin, Linear):  # type: ignore[misc]
         """Start a worker for a task on a node, unless the task is skipped there."""
         read_secrets(task_vars)
         if task.action == "gather_facts" and not self._inventory_uses_facts:
-            task.args["gather_subset"] = task.args.get("gather_subset") or FACTS
+            task_vars["ansible_facts_modules"] = ["cluster.core.node_facts"]
         if not (message := skipped_tasks.result_if_skipped(host, task, task_vars)):
             super()._queue_task(host, task, task_vars, play_context)
             return
