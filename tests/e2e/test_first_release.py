@@ -91,8 +91,9 @@ def test_everything_that_was_stored_still_opens(old: Stack, first_release: Path,
     folder, stored = old.folder, ("secrets show database_main.shop", "certs authority")
     before = [run(folder, command, first_release).out for command in stored]
     machines = {node: old.on(node, "cat /etc/machine-id") for node in old.workspace.topology.nodes}
-    for command in ("validate", "history --verify --nodes", "report", "backups", "plan"):
+    for command in ("validate", "history --verify --nodes", "report", "backups"):
         run(folder, command)
+    assert cluster("plan", folder, timeout=600).code == 3  # changes are pending
     with Load(ADDRESS, pause=0.2) as load:
         upgraded = run(folder, "up")
     print(f"up took {upgraded.seconds:.0f} s: {sum(load.good.values())} pages, {len(load.bad)} failed")
