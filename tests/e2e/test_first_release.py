@@ -102,7 +102,7 @@ def test_everything_that_was_stored_still_opens(old: Stack, first_release: Path,
     assert [total(old, node) for node in ("db1", "db2", "db3")] == [500500] * 3
     assert run(folder, "up -o json").json["changed"] == 0
     assert MARK in run(folder, "logs --since -1h").out
-    restored = run(folder, "restore main --to scratch -o json").json["result"]
+    restored = run(folder, "restore main --to scratch -o json").json
     assert total(old, "ops1", f"--socket={restored['socket']}") == 500500
     run(folder, "restore main --discard")
     run(folder, f"restore notes --into {tmp_path / 'notes'}")
