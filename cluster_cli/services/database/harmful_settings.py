@@ -17,7 +17,7 @@ SET_BY_CLUSTER = (  # prefixes of the names of variables
 )
 # fmt: on
 # Allowed, although they match a prefix in SET_BY_CLUSTER.
-HARMLESS = {"log_bin_trust_function_creators", "plugin_load_add"}
+HARMLESS = {"log_bin_trust_function_creators", "plugin_load_add", "wsrep_slave_threads"}
 
 
 class Harm(NamedTuple):

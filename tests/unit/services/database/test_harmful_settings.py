@@ -42,6 +42,7 @@ def test_harmful_settings_are_refused(name: str, value: object) -> None:
         ("skip_name_resolve", "ON"),
         ("replicate_annotate_row_events", "OFF"),
         ("log_bin_trust_function_creators", 1),
+        ("wsrep_slave_threads", 8),
         ("plugin_load_add", "server_audit"),
         ("slave_exec_mode", "STRICT"),
         ("default_storage_engine", "innodb"),
