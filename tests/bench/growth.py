@@ -1,0 +1,65 @@
+"""Measure how the cost of a run grows with the number of nodes.
+
+Usage: .venv/bin/python -m tests.bench.growth [NODES ...]. The default is 10 and 40 nodes: two load balancers,
+and web servers. One lab grows from each size to the next. Forty nodes need about 6 GB of memory.
+"""
+
+import os
+import sys
+import tempfile
+from collections.abc import Iterator, Sequence
+from functools import partial
+from pathlib import Path
+from statistics import median
+
+from cluster_cli.render.workspace import Workspace
+from tests.bench.tools import BIN, call
+from tests.bench.usage import measure
+
+TOPOLOGY = """name: growth
+provider: podman
+network: {subnet: 10.89.44.0/24}
+nodes: {"lb[1:2]": {}, "web[01:LAST]": {}}
+time: {servers: [lb1, lb2]}
+load_balancers:
+  edge:
+    nodes: [lb1, lb2]
+    virtual_ips: [{address: 10.89.44.250, prefer: lb1}]
+    frontends: {shop: {bind: 80, backend: shop}}
+    backends: {shop: {nodes: ["web[01:LAST]"], port: 80}}
+web: {shop: {nodes: ["web[01:LAST]"]}}
+"""
+BALANCERS = 2
+ROUNDS = 3
+COMMANDS = ("plan", "up --no-verify", "up")
+
+
+def rows(folder: Path, nodes: int) -> Iterator[str]:
+    """Bring the lab to this number of nodes, and yield the median times of runs without changes."""
+    (folder / "topology.yml").write_text(TOPOLOGY.replace("LAST", f"{nodes - BALANCERS:02}"))
+    call(BIN / "cluster", "up", folder, "--yes")
+    hosts = Workspace.open(folder).inventory.hosts
+    for command in COMMANDS:
+        run = partial(call, BIN / "cluster", *command.split(), folder)
+        usages = [measure(hosts, run) for _ in range(ROUNDS)]
+        wall, own = median(each.wall for each in usages), median(each.own for each in usages)
+        busy = "  busy machine" if any(each.busy for each in usages) else ""
+        yield f"{nodes:5}  {command:14} {wall:6.1f} s {own:7.1f} s {own / nodes:6.2f} s{busy}"
+
+
+def main(sizes: Sequence[int]) -> None:
+    """Print a table for all sizes, and remove the lab."""
+    with tempfile.TemporaryDirectory(prefix="cluster-growth-") as place:
+        os.environ |= {"XDG_STATE_HOME": f"{place}/state", "XDG_CONFIG_HOME": f"{place}/config"}
+        folder = Path(place) / "growth"
+        folder.mkdir()
+        print(f"nodes  {'command':14} {'time':>8} processor per node", flush=True)
+        try:
+            for nodes in sorted(sizes):
+                print(*rows(folder, nodes), sep="\n", flush=True)
+        finally:
+            call(BIN / "cluster", "down", folder, "--yes")
+
+
+if __name__ == "__main__":
+    main([int(word) for word in sys.argv[1:]] or [10, 40])
