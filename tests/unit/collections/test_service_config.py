@@ -47,6 +47,25 @@ def test_systemd_reads_its_files_at_most_once(state: str, files: list[str], expe
 
 
 @pytest.mark.parametrize(
+    ("record", "outdated", "expected"),
+    [
+        ({"invocation": "1"}, {"config"}, ["reload"]),
+        ({"invocation": "1"}, {"config", "restart"}, ["daemon-reload", "reload"]),
+        ({}, {"config"}, ["daemon-reload", "reload"]),
+    ],
+)
+def test_systemd_does_not_read_unchanged_units_for_a_reload(monkeypatch, record, outdated, expected):
+    called = []
+    monkeypatch.setattr(service_config.Service, "recorded", lambda _: record)
+    monkeypatch.setattr(service_config.Service, "outdated", lambda _: outdated)
+    params = {"service": "haproxy", "config": [], "restart_config": [DROP_IN]}
+    params |= {"enabled": True, "restart_existing": True}
+    module = SimpleNamespace(params=params, run_command=lambda words: called.append(words[1]) or (0, "", ""))
+    assert service_config.Service(module).apply("reload") == ""
+    assert called == ["show", *expected]
+
+
+@pytest.mark.parametrize(
     ("known", "restarts_existing", "expected"),
     [
         ({}, False, "reload"),  # the service ran before the cluster was set up

@@ -228,16 +228,17 @@ class Service:
             return False
         return self.module.run_command(self.params["keep_running_if"], use_unsafe_shell=True)[0] == 0
 
-    def prepare_unit(self):
+    def prepare_unit(self, unchanged=()):
         """Enable the unit and read changed unit files, with one daemon-reload for both.
 
         systemd does not notice new drop-in directories, so any listed file below /etc/systemd/system causes a
-        daemon-reload. Unneeded daemon-reloads are avoided, because each takes much longer than a start.
+        daemon-reload, unless it is in `unchanged`. Unneeded daemon-reloads are avoided, because each takes much
+        longer than a start.
         """
         enabling = self.params["enabled"] and self.state.get("UnitFileState") == "disabled"
         if enabling:
             self.module.run_command(["systemctl", "enable", "--no-reload", self.name], environ_update=WITHOUT_SYSV)
-        listed = [*self.params["config"], *self.params["restart_config"]]
+        listed = {*self.params["config"], *self.params["restart_config"]}.difference(unchanged)
         changed = self.state.get("NeedDaemonReload") == "yes" or any(path.startswith(UNITS) for path in listed)
         if enabling or changed:
             systemctl(self.module, "daemon-reload")
@@ -255,7 +256,8 @@ class Service:
             ledger.add("services", [self.name])
         elif self.is_first_change_of_existing():
             ledger.add("taken_over", [self.name])
-        self.prepare_unit()
+        is_current = action == "reload" and self.recorded() and "restart" not in self.outdated()
+        self.prepare_unit(unchanged=self.params["restart_config"] if is_current else ())
         if action == "enable":
             return ""
         if action == "start":
