@@ -3,7 +3,7 @@
 First contact opens a session on each node: a Python process that runs all later programs, because starting a
 process takes longer than most of the programs. Without a session, a program runs in a new process.
 
-While Ansible runs, the sessions are closed. Each is opened again by the next program for its node.
+While Ansible changes a node, its session is closed. The next program for the node opens it again.
 """
 
 import json

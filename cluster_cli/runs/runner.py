@@ -70,6 +70,7 @@ def converge(
     emit: Listener,
     *,
     limit: Sequence[str] = (),
+    untouched: Sequence[str] = (),
     check: bool = False,
     debug: bool = False,
     redact: Redactor = NO_SECRETS,
@@ -82,12 +83,14 @@ def converge(
     Args:
         folder: The run's directory. It receives the inventory and, with `debug`, Ansible's output.
         limit: The nodes to run on; empty for all.
+        untouched: The nodes on which the stages have no tasks. Their sessions stay open.
         check: Whether to use Ansible's check mode, which changes nothing.
         redact: Removes secrets from output and files.
         own: Only if the single stage is a playbook of the user: the settings for that playbook.
     """
+    touched = [host for host in inventory.hosts if host.name not in untouched]
     with (
-        sessions.suspended(inventory.hosts),  # Ansible may restart services that the sessions depend on
+        sessions.suspended(touched),  # Ansible may restart services that the sessions depend on
         scratch() as data,
         Output(folder / "ansible.log" if debug else None, redact) as words,
     ):
