@@ -1,7 +1,7 @@
 """Measure how the cost of a run grows with the number of nodes.
 
 Usage: .venv/bin/python -m tests.bench.growth [NODES ...]. The default is 10 and 40 nodes: two load balancers,
-and web servers. One lab grows from each size to the next. Forty nodes need about 6 GB of memory.
+and web servers. One lab grows from each size to the next.
 """
 
 import os
