@@ -75,7 +75,8 @@ def receipt_rows(records: Sequence[Record], top: int = 5) -> list[ReceiptRow]:
 
 
 def receipt_table(rows: Sequence[ReceiptRow]) -> Table:
-    """Return the receipt as a table."""
+    """Return the receipt as a table, without the stages that were skipped."""
+    from rich.padding import Padding
     from rich.table import Table
     from rich.text import Text
 
@@ -84,9 +85,11 @@ def receipt_table(rows: Sequence[ReceiptRow]) -> Table:
     table.add_column("seconds", justify="right")
     table.add_column("share", justify="right")
     for row in rows:
-        name = row.name if row.kind == "stage" else f"  {_task_name(row)}"
-        style = "" if row.kind == "stage" else "dim"
-        table.add_row(Text(name), f"{row.seconds:.1f}", f"{row.share:.0%}", style=style)
+        figures = f"{row.seconds:.1f}", f"{row.share:.0%}"
+        if row.kind == "task":
+            table.add_row(Padding.indent(Text(_task_name(row)), 2), *figures, style="dim")
+        elif row.seconds:
+            table.add_row(Text(row.name), *figures)
     return table
 
 

@@ -64,6 +64,16 @@ def test_receipt_table_shows_stages_and_indented_tasks() -> None:
     assert "75%" in out.getvalue()
 
 
+def test_receipt_table_indents_wrapped_tasks_and_omits_skipped_stages() -> None:
+    out = io.StringIO()
+    rows = receipt_rows([task("long " * 15, 6, role=""), stage("web", 8), stage("ntp", 0)])
+    Console(file=out, width=60).print(receipt_table(rows))
+    _, web, *lines = out.getvalue().splitlines()
+    assert web.startswith("web")
+    assert len(lines) > 1
+    assert all(line.startswith("  ") for line in lines)
+
+
 def test_estimate_is_the_newest_successful_up() -> None:
     runs = [run("verify", 0, 1), run("up", 4, 2), [], run("up", 0, 3), run("up", 0, 4)]
     assert estimate(runs) == {"web": 3}
