@@ -18,13 +18,13 @@ from tests.bench.usage import measure
 
 TOPOLOGY = """name: growth
 provider: podman
-network: {subnet: 10.89.44.0/24}
+network: {subnet: 10.89.42.0/24}
 nodes: {"lb[1:2]": {}, "web[01:LAST]": {}}
 time: {servers: [lb1, lb2]}
 load_balancers:
   edge:
     nodes: [lb1, lb2]
-    virtual_ips: [{address: 10.89.44.250, prefer: lb1}]
+    virtual_ips: [{address: 10.89.42.250, prefer: lb1}]
     frontends: {shop: {bind: 80, backend: shop}}
     backends: {shop: {nodes: ["web[01:LAST]"], port: 80}}
 web: {shop: {nodes: ["web[01:LAST]"]}}
