@@ -73,7 +73,11 @@ def test_every_server_is_up(node, observed, shut, applications, inventory, recor
                 record_property("note", f"{what}: install or start it")
             down = {name: what for name, what in down.items() if name not in missing}
         one_is_enough = backend.get("one_at_a_time") and len(down) < len(states)
-        assert one_is_enough or not down, (backend["name"], down)
+        reasons = (
+            f"{name} is {what} (last check: {checks.get((backend['name'], name)) or 'none'})"
+            for name, what in down.items()
+        )
+        assert one_is_enough or not down, f"backend {backend['name']}: {', '.join(reasons)}"
 
 
 def test_every_http_frontend_reaches_every_server(node, applications, record_property):
