@@ -49,7 +49,7 @@ def converge_in_order(
             run.folder.path,
             emit,
             limit=[*left, LOCALHOST] if own else left,
-            untouched=[] if own else [host.name for host in inventory.hosts if not host.groups],
+            untouched=() if own else {host.name for host in inventory.hosts if not host.groups},
             check=check,
             debug=debug,
             redact=run.redact,

@@ -7,7 +7,7 @@ import sys
 import tempfile
 import time
 from collections import deque
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass
 from pathlib import Path
@@ -70,7 +70,7 @@ def converge(
     emit: Listener,
     *,
     limit: Sequence[str] = (),
-    untouched: Sequence[str] = (),
+    untouched: Collection[str] = (),
     check: bool = False,
     debug: bool = False,
     redact: Redactor = NO_SECRETS,
