@@ -1,10 +1,15 @@
 """Build the node image once per recipe: from Debian packages, or from an existing image."""
 
+import os
 import shlex
 import shutil
+import signal
 import subprocess
 import tempfile
+import threading
+import time
 from collections.abc import Callable, Sequence
+from contextlib import suppress
 from dataclasses import replace
 from pathlib import Path
 
@@ -20,6 +25,7 @@ from cluster_cli.lab.recipe import DPKG_OPTIONS, MARIADB, SUITE, UNIFIED, WITHOU
 
 LABEL = "io.cluster.image-source"
 BUILD_SECONDS = 1200
+TIMED_OUT = 124  # used as the exit code of a builder that ran longer than BUILD_SECONDS
 NEEDED_GIB = 2.0
 Notify = Callable[[str], None]
 NOISE = ("tmp", "cleanup", "hook", "automatically", "equal to the host", "signed-by")
@@ -130,25 +136,38 @@ def _build_on_stock(engine: Engine, wanted: Recipe, notify: Notify) -> None:
 def _stream(argv: Sequence[str], notify: Notify) -> None:
     """Run a builder, and pass its progress to `notify`. Raises ClusterError with its last lines and a hint."""
     output: list[str] = []
+    deadline = time.monotonic() + BUILD_SECONDS
     with subprocess.Popen(
-        ["timeout", str(BUILD_SECONDS), *argv],
+        argv,
+        process_group=0,
         stdin=subprocess.DEVNULL,
         stdout=subprocess.PIPE,
         stderr=subprocess.STDOUT,
         text=True,
         errors="replace",
     ) as builder:
+        timer = threading.Timer(BUILD_SECONDS, _stop, [builder])
         try:
+            timer.start()
             for line in builder.stdout or ():
                 output.append(line)
                 if progress := progress_line(line):
                     notify(progress)
+            builder.wait()
         except BaseException:
-            builder.terminate()  # Ctrl-C does not reach `timeout`, which has its own process group
+            _stop(builder)  # Ctrl-C does not reach its process group
             builder.communicate()  # the builder removes its mounts first
             raise
+        finally:
+            timer.cancel()
     if builder.returncode:
-        raise build_failed(builder.returncode, "".join(output))
+        raise build_failed(TIMED_OUT if time.monotonic() >= deadline else builder.returncode, "".join(output))
+
+
+def _stop(builder: subprocess.Popen[str]) -> None:
+    """Send SIGTERM to a builder and its child processes."""
+    with suppress(ProcessLookupError, PermissionError):  # it has exited, or it runs under sudo
+        os.killpg(builder.pid, signal.SIGTERM)
 
 
 def progress_line(line: str) -> str:
@@ -162,7 +181,7 @@ def progress_line(line: str) -> str:
 def build_failed(code: int, output: str) -> ClusterError:
     """Return the error for a failed builder, from its exit code and its whole output."""
     error_lines = [line for line in output.splitlines() if line.startswith(("E:", "W:", "Error", "Err:"))]
-    timeout = f"not finished after {BUILD_SECONDS} s" if code == 124 else ""
+    timeout = f"not finished after {BUILD_SECONDS} s" if code == TIMED_OUT else ""
     remedy = next((remedy for text, remedy in REMEDIES if text in output), "run the same command again")
     why = timeout or last_lines("\n".join(error_lines)) or last_lines(output) or f"exit code {code}"
     return ClusterError("the node image could not be built", where="the node image", why=why, hint=remedy)

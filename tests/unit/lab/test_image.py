@@ -6,6 +6,7 @@ from pathlib import Path
 
 import pytest
 
+from cluster_cli.base.errors import ClusterError
 from cluster_cli.lab import image
 from cluster_cli.lab.image import build_failed, mmdebstrap_command, progress_line, with_mariadb
 from cluster_cli.lab.recipe import Recipe
@@ -86,3 +87,10 @@ def test_an_interrupted_build_leaves_no_process(tmp_path):
         image._stream(["sh", "-c", script], interrupt)
     with pytest.raises(ProcessLookupError):
         os.kill(int((tmp_path / "pid").read_text()), 0)
+
+
+def test_a_build_that_takes_too_long_is_stopped(monkeypatch):
+    monkeypatch.setattr(image, "BUILD_SECONDS", 0.1)
+    with pytest.raises(ClusterError) as raised:
+        image._stream(["sh", "-c", "sleep 600; true"], print)
+    assert raised.value.why == "not finished after 0.1 s"
