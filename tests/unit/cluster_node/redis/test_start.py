@@ -31,7 +31,6 @@ def chosen(
     monkeypatch.setattr(start, "take_over", lambda _: None)
     replica = Server(follows=C1, linked=False, synced=synced, offset=0, replicas=0)
     monkeypatch.setattr(start, "PERIOD", 0)
-    monkeypatch.setattr(start, "FAILOVER_SECONDS", 0.1)
     monkeypatch.setattr(start, "primary", lambda _: named.pop(0) if len(named) > 1 else named[0])
     monkeypatch.setattr(start, "server", lambda *_: replica)
     monkeypatch.setattr(
@@ -51,6 +50,7 @@ def test_a_primary_starts_if_no_replica_has_newer_data(monkeypatch: pytest.Monke
 
 
 def test_a_primary_does_not_start_without_a_majority(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
+    monkeypatch.setattr(start, "FAILOVER_SECONDS", 0.1)
     with pytest.raises(RefusedError, match="newer data"):
         chosen(monkeypatch, tmp_path, [C1], synced=True)
 
