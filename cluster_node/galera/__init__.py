@@ -1,1 +1,1 @@
-"""The state of a member of a Galera group."""
+"""Programs for a member of a Galera group."""

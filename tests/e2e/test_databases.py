@@ -44,6 +44,7 @@ from .support.database_faults import (
     comes_back,
     cut_off,
     disk_full,
+    goes_on,
     node_killed,
     old_data,
     powered_on,
@@ -256,6 +257,22 @@ def recovered(database: Database, lost: str) -> None:
         words = ("recover", name, "-C", folder)
     if words:
         database.insist(*words)
+
+
+def test_galera_restarts_after_its_nodes_failed_one_after_another(galera: Database) -> None:
+    """The first node missed the last change of members, which Galera alone does not overcome. Takes 30 seconds."""
+
+    def fault(ledger: Ledger) -> None:
+        first = galera.writer()
+        galera.stack.lab.kill(first)
+        goes_on(galera, ledger)
+        for node in galera.nodes:
+            if node != first:
+                galera.stack.lab.kill(node)
+        powered_on(galera, AT_ONCE, first, "")
+        ledger.wait_for(200, 90)
+
+    assert galera.under("all nodes killed one after another, back at once", fault).good
 
 
 FORGET = "systemctl kill --signal=KILL mariadb; systemctl stop mariadb; rm -f /var/lib/mysql/gvwstate.dat"

@@ -40,6 +40,8 @@ def listeners(topology: Topology) -> Iterator[Listener]:
         for node in database.voters if database.mode == "galera" else ():
             process = "garbd" if node == database.arbiter else server
             yield Listener(path, node, GROUP, f"the group of {name}", process, members, address_of.get(node))
+            if node != database.arbiter:  # open only while the server starts
+                yield Listener(path, node, GROUP, f"recovery of {name}", "", members, protocol="udp")
 
 
 def copies(database: Database) -> tuple[tuple[int, str], ...]:

@@ -26,10 +26,11 @@
   register: __galera_saved_state
   when: galera_site | length > 0
 
-- name: Write the configuration, and install the program that reads the state of the node
+- name: Write the configuration, and install the programs that read the state and form the group again
   cluster.core.managed_files:
     files: >-
       {{ __galera_files + lookup('cluster.core.program', 'galera.state', path=__galera_state_program)
+         + lookup('cluster.core.program', 'galera.reform', path=__galera_reform_program)
          + ([] if galera_site else __galera_files_of_sites) }}
   vars:
     __galera_files:
@@ -45,6 +46,8 @@
       - path: "{{ __galera_state_transfer_file }}"
         content: "{{ lookup('cluster.core.template', 'state-transfer.bash.j2') }}"
         validate: bash -n %s
+      - path: /etc/systemd/system/cluster-galera-reform.service
+        content: "{{ lookup('cluster.core.template', 'reform.service.j2') }}"
       - path: /etc/systemd/system/mariadb.service.d/50-cluster.conf
         content: "{{ lookup('cluster.core.template', 'drop-in.conf.j2') }}"
         validate: ls /usr/share/zoneinfo/{{ galera_time_zone }} # the drop-in sets this time zone
