@@ -1,4 +1,4 @@
-"""Statements in printed binary logs, and what the formats of both engines have in common."""
+"""Shared parts of parsing the output of mariadb-binlog and mysqlbinlog."""
 
 import re
 from dataclasses import dataclass
@@ -6,7 +6,8 @@ from datetime import datetime
 
 EVENT = re.compile(r"^#(\d{6}) +(\d+:\d\d:\d\d) server id \d+ +end_log_pos \d+(?: CRC32 \S+)?\s+(\S.*)$")
 DELIMITER = "/*!*/;"
-SESSION = re.compile(r"^(use |SET |START TRANSACTION|BEGIN|COMMIT|ROLLBACK|DELIMITER|/\*|#|$)", re.IGNORECASE)
+# Lines that the tool adds without DELIMITER at their end.
+ADDED = re.compile(r"#.*|DELIMITER \S+|/\*!\d+ SET .*\*/;|START TRANSACTION|BEGIN|COMMIT|ROLLBACK( /\*.*\*/;)?")
 
 
 @dataclass(frozen=True)
@@ -25,9 +26,12 @@ class Statement:
 
 
 def statement_text(line: str) -> str:
-    """Return the SQL in a line, or "" for the comments and session commands that the binlog tool adds."""
-    line = line.strip().removesuffix(DELIMITER).strip()
-    return "" if SESSION.match(line) else line
+    """Return the SQL in a line, or "" for the comments and session commands that the binlog tool adds.
+
+    The tool ends its own commands with DELIMITER. After a client's statement, DELIMITER has a line of its own.
+    """
+    line = line.strip()
+    return "" if line.endswith(DELIMITER) or ADDED.fullmatch(line) else line
 
 
 def iso_time(day: str, time: str) -> str:
