@@ -28,9 +28,11 @@ def check(workspace: Workspace, answers: Mapping[str, Mapping[str, Any]]) -> Non
     inspected = {address(workspace, node) for node in data}
     record = stored(workspace)
     for name, database in workspace.topology.databases.items():
-        if any(node not in data or data[node].joined or data[node].foreign for node in database.nodes):
+        seen = [data[node] for node in database.nodes if node in data]
+        if not seen or any(each.joined or each.foreign for each in seen):
             continue
-        if left := {node: at for node, at in record.get(name, {}).items() if at not in inspected}:
+        left = {node: at for node, at in record.get(name, {}).items() if at not in inspected}
+        if left and not any(address(workspace, node) in left.values() for node in database.nodes):
             raise left_behind(name, left)
     remember(workspace, [node for node, content in data.items() if content.joined])
 
@@ -42,19 +44,24 @@ def left_behind(name: str, left: Mapping[str, str]) -> ClusterError:
         f"database {name} would start empty, because none of its nodes has data",
         where=f"databases.{name}.nodes in the topology",
         why=f"its data was last seen on {phrase(machines)}",
-        hint="nothing was changed. Keep these machines in `nodes` of the database until the new nodes have the "
+        hint="nothing was changed. Add these machines to `nodes` again, until the new nodes have the "
         f"data. To begin empty instead, for example to restore a backup, run `cluster up --start-empty {name}`",
     )
 
 
 def remember(workspace: Workspace, nodes: Collection[str]) -> None:
-    """Record that these nodes hold the data of their databases. Labs need no record: their nodes can be asked."""
+    """Record that these nodes hold the data of their databases. Labs need no record: their nodes can be asked.
+
+    The other nodes of a database stay in the record, because they may only be unreachable.
+    """
     if workspace.topology.is_lab:
         return
     record = stored(workspace)
     for name, database in workspace.topology.databases.items():
-        if found := {node: address(workspace, node) for node in database.nodes if node in nodes}:
-            record[name] = found
+        if any(node in nodes for node in database.nodes):
+            current = {node: address(workspace, node) for node in database.nodes}
+            known = record.get(name, {}).values()
+            record[name] = {node: at for node, at in current.items() if node in nodes or at in known}
     store(workspace, record)
 
 

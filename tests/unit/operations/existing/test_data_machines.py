@@ -45,6 +45,18 @@ def test_new_machines_do_not_start_empty(nodes: Sequence[str]) -> None:
     assert "--start-empty main" in caught.value.hint
 
 
+def test_an_unreachable_new_machine_does_not_allow_an_empty_start() -> None:
+    with pytest.raises(ClusterError, match="would start empty"):
+        data_machines.check(workspace(NEW, 4), dict.fromkeys(NEW[:2], EMPTY))
+
+
+def test_unreachable_machines_stay_in_the_record() -> None:
+    old = workspace(OLD, 1)
+    data_machines.check(old, {"db1": JOINED})
+    data_machines.check(old, {"db1": EMPTY})
+    assert list(data_machines.stored(old)["main"]) == list(OLD)
+
+
 def test_the_user_can_start_empty() -> None:
     with pytest.raises(ClusterError, match='no database "mian"'):
         data_machines.forget(workspace(NEW, 4), ["mian"])
