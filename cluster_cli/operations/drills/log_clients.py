@@ -38,7 +38,7 @@ def records_on_receivers(workspace: Workspace, clients: Clients) -> dict[str, li
 def arrived(receivers: Sequence[Host], mark: str, clients: Clients) -> list[set[int]]:
     """Return, for each receiver, the numbers of its records that contain `mark`."""
     wanted, rows = {result.number for result in clients.results}, list[set[int]]()
-    search = f"grep -rhos '{mark} [0-9]*' {STORE}/logs; true"
+    search = f"grep -rhos '{mark} [0-9][0-9]*' {STORE}/logs; true"
     for _ in attempts(ARRIVE_SECONDS, every=2):
         answers = ssh.on_all(receivers, lambda host: ssh.run(host, search))
         rows = [{int(line.split()[1]) for line in answer.out.splitlines()} for answer in answers.values()]
