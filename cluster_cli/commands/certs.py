@@ -72,7 +72,7 @@ def list_certs(context: click.Context, cluster: Path, output: str) -> None:
 @command.command(short_help="Renew certificates that are due, and reload the services.")
 @cluster_option
 @node_option
-@click.option("-f", "--force", is_flag=True, help="Also renew certificates that are not due.")
+@click.option("-f", "--force", is_flag=True, help="Renew all certificates, even those that are not due.")
 @plain_option
 @output_option
 @click.argument("names", nargs=-1, metavar="[NAME]...")
@@ -93,7 +93,7 @@ def renew(
 
     \b
     cluster certs renew -C shop                              renew all certificates that are due
-    cluster certs renew edge-secure -n lb1 --force -C shop   renew one certificate on one node now
+    cluster certs renew edge-secure -n lb1 -C shop           renew one certificate on one node now
     """
     from cluster_cli.commands.show.run import show_outcome
     from cluster_cli.operations.renewal import refuse_unknown, stages

@@ -24,8 +24,8 @@ def command(context: click.Context, cluster: Path, yes: bool, plain: bool, detai
     runs, and the file with the cluster's passwords and keys (secrets.yml) are kept.
 
     Existing machines: removes the services, files and packages that `up` installed.
-    Files that `up` replaced are restored, and services that ran before are started with
-    their original files. Accounts that `up` created for operators are locked. The command
+    Files that `up` replaced are restored, and services that ran before the first `up` are started with
+    their original configuration. Accounts that `up` created for operators are locked. The command
     lists what it keeps: databases, the content of web sites, accounts, and kernel settings
     (which last until the next boot).
     """

@@ -43,7 +43,7 @@ USUAL, LONGEST = 15, 45  # duration of a fault in seconds; it ends within a minu
     "--node",
     metavar="NODE",
     shell_complete=node_names,
-    help="Inject the faults on this node, such as a replica, and leave out the drills of other nodes. "
+    help="Inject the faults on this node, such as a replica, and skip drills that cannot run there. "
     "Default: the node that serves the clients.",
 )
 @click.option(
@@ -85,14 +85,14 @@ def command(
     could be carried out and measured.
 
     On existing machines, you must type the cluster's name to confirm. In the maintenance window
-    (`slo.drills` in the topology), you must confirm only if you use --force.
+    (`slo.drills` in the topology), the command does not ask, unless you use --force.
     A lab never asks for confirmation.
 
     \b
     cluster drill -C shop                              list the drills
     cluster drill -C shop database/main/node-killed    run one drill
     cluster drill -C shop database/main                run all drills that this database can survive
-    cluster drill -C shop --all --node db3             run all drills of one node
+    cluster drill -C shop --all --node db3             run all drills that can hit db3
     cluster drill -C shop --random 10                  run ten random drills
     """
     from random import Random, SystemRandom

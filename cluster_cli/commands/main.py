@@ -79,7 +79,7 @@ def cluster(session: Session, debug: bool) -> None:
     """Set up and maintain a high-availability cluster from one topology file.
 
     CLUSTER is a topology file, or a directory that contains a topology.yml. Name it with
-    `-C CLUSTER`. If a command has no other argument, `-C` can be omitted, as in `cluster
+    `-C CLUSTER`. If a command takes no other argument, you can write CLUSTER without `-C`: `cluster
     status shop`. If you name no cluster, the first of these that exists is used:
     $CLUSTER_TOPOLOGY, ./topology.yml, ./inventories/lab/topology.yml.
 

@@ -165,7 +165,7 @@ def remove(context: click.Context, /, nodes: tuple[str, ...], **options: Any) ->
 
     Existing machine: its services stop when the other nodes have taken over. Then the
     command uninstalls the cluster from the machine, as `cluster down` does, and lists what
-    remains, such as databases. Services that `cluster up` had replaced are not started again,
+    remains, such as databases. Unlike `down`, it does not restart the services that `up` replaced,
     because an old keepalived could claim the cluster's virtual IPs. A machine that does
     not answer is left as it is; the command names the services that remain on it.
 

@@ -11,8 +11,8 @@ from cluster_cli.commands.verbs import VERBS
 NOTE = "<!-- Made by `python -m cluster_cli.commands.reference` from the commands. Do not edit. -->"
 INTRO = """\
 `CLUSTER` is a topology file, or a directory that contains a `topology.yml`. Name it with `-C CLUSTER`. If a
-command has no other argument, `-C` can be omitted. If you name no cluster, the first of these that exists is used:
-the environment variable `CLUSTER_TOPOLOGY`, `./topology.yml`, `./inventories/lab/topology.yml`.
+command takes no other argument, you can write it without `-C`. If you name no cluster, the first of these that
+exists is used: the environment variable `CLUSTER_TOPOLOGY`, `./topology.yml`, `./inventories/lab/topology.yml`.
 
 A *lab* is a cluster whose nodes are containers on this machine. The *control machine* is the machine on which you
 run `cluster`. The *secrets* are the cluster's passwords and keys. A *run* is one execution of a command.

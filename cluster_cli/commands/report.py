@@ -20,7 +20,7 @@ def command(cluster: Path, name: str | None, write: Path | None, output: str) ->
     """Print the path of the report of a past run, such as the last `cluster up`.
 
     The report is a single HTML file that you can share. With `-o json`, the command prints
-    the content of the report instead of its path.
+    the report's data as JSON instead.
 
     \b
     cluster report shop                  print the path

@@ -97,8 +97,8 @@ def command(
     plain: bool,
     output: str,
 ) -> None:
-    """Restore a database to a point in time, on a backup node or in place. Also restores files,
-    caches, the topology and the secrets.
+    """Restore a database to a point in time, either as a copy on a backup node or over the running
+    database. Also restores files, caches, the topology and the secrets.
 
     For a database, choose the target with --to, --node or --table. DATABASE can also be
     the name of a cache or of an entry under `backup.files`, or `cluster` for the topology

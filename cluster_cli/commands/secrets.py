@@ -89,7 +89,7 @@ def show(cluster: Path, name: str) -> None:
 @plain_option
 @click.pass_context
 def rotate(context: click.Context, cluster: Path, name: str, keep_old: bool, plain: bool) -> None:
-    """Replace the value of the secret NAME in three steps, each on all nodes that use it.
+    """Change the secret NAME in three steps. Each step runs on all nodes that use the secret.
 
     First the nodes accept the new value as well as the old one, then they use the
     new one, then they reject the old one. Each step is a recorded run like `up`, and

@@ -23,14 +23,14 @@ site_argument = click.argument("site", shell_complete=database_names)
 @site_argument
 @operation_options
 def switch(site: str, **rest: Any) -> None:
-    """Make SITE the active site of its database or share, without losing any data. Both sites must work.
+    """Move the writes to SITE, without losing any data. Both sites must work.
 
-    SITE is a name under `databases` or `shares`. It can also be the `site` of nodes: then the command
-    moves each database, share and cache that has a site there.
+    A database or share with two sites has two entries in the topology, such as `main` and `main-west`.
+    Name one of them as SITE. Or name a location, such as `west`, to move all its databases, shares and caches.
 
     The other site stops its writes, SITE applies the last ones and takes over, and the other site
     follows it. Clients must connect again. If the command is interrupted, the nodes finish the move by
-    themselves; repeat the command to run the `hook`.
+    themselves. The topology's `hook` then runs only if you repeat the command.
 
     \b
     cluster site switch main-west          move the writes of database main to its second site
@@ -46,15 +46,14 @@ def switch(site: str, **rest: Any) -> None:
 @site_argument
 @operation_options
 def promote(site: str, **rest: Any) -> None:
-    """Make SITE the active site of its database or share, although the other site cannot hand over.
+    """Move the writes to SITE, although the other site cannot hand them over.
 
-    SITE is a name under `databases` or `shares`, or the `site` of nodes. In the last case, the command
-    also promotes the caches there.
+    SITE is a database, a share or a location, as for `site switch`. A location includes its caches.
 
     The command shows what SITE has received and how many seconds of writes are probably
     missing. You must type the name to confirm. If the other site answers, it is made
-    read-only. Otherwise, with a `witness`, the command waits until the other site has stopped by itself.
-    If neither is possible, it warns you: switch the other site off before you confirm.
+    read-only. If it does not answer and the topology has a `witness`, the command waits until that site
+    stops taking writes. Without a witness, you must power that site off before you confirm.
 
     When the other site is back, `cluster site rejoin` saves the missing writes.
 
@@ -79,11 +78,11 @@ def promote(site: str, **rest: Any) -> None:
 def rejoin(site: str, clone: bool, **rest: Any) -> None:
     """Let SITE follow the active site again, for example after a disaster.
 
-    SITE is a name under `databases` or `shares`, or the `site` of nodes. Caches and shares follow by
-    themselves. For a share, the command waits until its copy is complete.
+    SITE is a database, a share or a location, as for `site switch`. Caches and shares resume replication
+    automatically. For a share, the command waits until its copy is complete.
 
     If a database has writes that the active site lacks, the command saves them to a file, and lists the
-    tables that they change. It then moves its data aside, and copies all data from the
+    tables that they change. It then moves the database's files aside, and copies all data from the
     active site. If the command is interrupted, repeat it.
 
     \b

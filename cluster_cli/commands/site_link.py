@@ -48,7 +48,7 @@ def cut(cluster: Path, site: str) -> None:
 def reconnect(cluster: Path) -> None:
     """End every cut that `cluster site cut` made. Only for labs.
 
-    Stopped nodes are reconnected when they start. The delay and loss of `lab.distance` remain.
+    Stopped nodes are reconnected when they start. The latency and packet loss in `lab.distance` still apply.
     """
     from cluster_cli.lab.cuts import set_cuts
     from cluster_cli.render.workspace import Workspace

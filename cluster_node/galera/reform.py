@@ -1,6 +1,6 @@
 """Let a Galera group form again after its nodes failed one after another.
 
-Each node saves the members of its last working group, which Galera calls a view. After a crash of all nodes, Galera
+Each node saves the members of its last working group, which Galera calls a view. After all nodes crash, Galera
 restarts the group once exactly the members of the latest view are connected (pc.recovery). A node that failed
 earlier is not among them, so the group waits as long as that node is connected.
 
@@ -90,7 +90,7 @@ def waiting_server() -> tuple[int, Waiting | None]:
 def restored_view(text: str) -> int | None:
     """Return the number of the view in gvwstate.dat; None if the server has joined a group since it started.
 
-    Each start changes the server's own UUID. The list of members has the new UUID only after the server has joined.
+    Each start changes the server's own UUID. The list of members has it only after the server has joined.
     """
     found = re.search(r"my_uuid: (\S+).*view_id: \d+ \S+ (\d+)(.*)#vwend", text, re.DOTALL)
     return int(found[2]) if found and found[1] not in found[3] else None
@@ -141,7 +141,7 @@ class Pause:
         self.wanted_since: float | None = None
 
     def update(self, pid: int, wanted: bool, now: float) -> str:
-        """Pause or continue the server if necessary. Return a message about the action, or "" if there was none."""
+        """Pause or continue the server if necessary. Return a message if that happened, otherwise ""."""
         if not wanted:
             self.wanted_since = None
             return self._continue() if self.paused else ""

@@ -55,7 +55,7 @@ def disconnect_unknown_replicas() -> dict[str, Any]:
         time.sleep(0.5)
         if reconnected := sorted({address for _, address in unknown_replicas(server, settings)}):
             raise RefusedError(
-                f"{', '.join(reconnected)} replicates as a node of this database, but is not one. Next: stop its "
-                "server there (systemctl disable --now), or add it to `nodes` or `spares`"
+                f"{', '.join(reconnected)} replicates from this database, but is not one of its nodes. Next: stop "
+                "the server there (systemctl disable --now), or add it to `nodes` or `spares`"
             )
     return {"cut": sorted({address for _, address in replicas})}

@@ -9,7 +9,7 @@
     drift_files: [/etc/default/prometheus, /etc/prometheus]
     drift_works: systemctl is-active prometheus
   tasks:
-    - name: Repair a Prometheus that runs with other rules
+    - name: Repair a Prometheus whose rules were changed by hand
       ansible.builtin.include_tasks: ../shared/tasks/repair.yml
       vars:
         drift_break: "echo 'groups: []' > /etc/prometheus/cluster-rules.yml; systemctl reload prometheus"

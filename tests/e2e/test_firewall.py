@@ -15,7 +15,7 @@ import pytest
 from .conftest import Stack
 from .support.command import CHECKOUT, Done, cluster, wait_for
 from .support.data_tier import only_in_drills
-from .support.scan import EVERY_TCP_PORT, SOME_UDP_PORTS, Scanner, calls, declared
+from .support.scan import EVERY_TCP_PORT, SOME_UDP_PORTS, Scanner, declared, open_ports
 from .support.small_lab import ADDRESSES, VIP
 
 NODES = {name: Scanner(IPv4Address(address), name) for name, address in ADDRESSES.items()}
@@ -25,7 +25,7 @@ SHOW = "nft -s -t list table inet cluster"
 
 
 @pytest.fixture(autouse=True)
-def as_it_was(lab: Stack) -> Iterator[None]:
+def expect_unchanged_firewall(lab: Stack) -> Iterator[None]:
     """Check after each test that the firewall has its rules and no unit has failed."""
     was = {node: table(lab, node) for node in NODES}
     yield
@@ -35,7 +35,7 @@ def as_it_was(lab: Stack) -> Iterator[None]:
         assert lab.on(node, f"{left} || true") == ""
 
 
-def converged(lab: Stack) -> Done:
+def apply_firewall(lab: Stack) -> Done:
     """Run the firewall stage, which must succeed."""
     done = cluster("up", lab.folder, "--only", "firewall", "--no-verify", "-o", "json")
     assert done.code == 0, done
@@ -60,16 +60,16 @@ def test_a_scan_from_a_node_finds_what_is_declared_for_it(lab: Stack, source: st
     scanner, address = NODES[source], ADDRESSES[target]
     for protocol, ports in (("tcp", EVERY_TCP_PORT), ("udp", SOME_UDP_PORTS)):
         wanted = declared(lab.workspace.topology, scanner, target, address, protocol)
-        found = calls(lab, scanner, address, protocol, ports)
-        found |= calls(lab, scanner, address, protocol, tuple(wanted - found))  # retry ports that answered late
+        found = open_ports(lab, scanner, address, protocol, ports)
+        found |= open_ports(lab, scanner, address, protocol, tuple(wanted - found))  # retry slow ports
         assert found == wanted, f"the open {protocol} ports from {source} to {target} differ from the topology"
 
 
 def test_only_frontends_are_open_to_strangers(lab: Stack) -> None:
-    assert calls(lab, STRANGER, ADDRESSES["web1"], "tcp", EVERY_TCP_PORT) == set()
-    assert calls(lab, STRANGER, ADDRESSES["lb1"], "tcp", EVERY_TCP_PORT) == {80}
-    assert calls(lab, STRANGER, VIP, "tcp", tuple(range(1, 9200))) == {80, 8081}
-    assert calls(lab, STRANGER, ADDRESSES["lb1"], "udp", SOME_UDP_PORTS) == set()
+    assert open_ports(lab, STRANGER, ADDRESSES["web1"], "tcp", EVERY_TCP_PORT) == set()
+    assert open_ports(lab, STRANGER, ADDRESSES["lb1"], "tcp", EVERY_TCP_PORT) == {80}
+    assert open_ports(lab, STRANGER, VIP, "tcp", tuple(range(1, 9200))) == {80, 8081}
+    assert open_ports(lab, STRANGER, ADDRESSES["lb1"], "udp", SOME_UDP_PORTS) == set()
 
 
 def test_undeclared_and_missing_sockets_are_reported(lab: Stack) -> None:
@@ -93,7 +93,7 @@ def test_undeclared_and_missing_sockets_are_reported(lab: Stack) -> None:
 def test_dropped_packets_are_counted(lab: Stack) -> None:
     count = "nft list counter inet cluster dropped | sed -n 's/.*packets \\([0-9]*\\).*/\\1/p'"
     before = int(lab.on("web1", count))
-    calls(lab, STRANGER, ADDRESSES["web1"], "tcp", (23, 3306))
+    open_ports(lab, STRANGER, ADDRESSES["web1"], "tcp", (23, 3306))
     assert int(lab.on("web1", count)) >= before + 2
 
 
@@ -143,7 +143,7 @@ def test_without_the_vrrp_rule_a_cold_start_has_two_holders(lab: Stack) -> None:
             print(lab.on(node, details))
         raise
     finally:
-        converged(lab)
+        apply_firewall(lab)
     wait_for("lb1 alone to hold the virtual IP again", lambda: holders(lab) == ["lb1"], 30)
     lab.settle()
 
@@ -159,7 +159,7 @@ def test_changes_by_hand_are_found_and_undone(lab: Stack) -> None:
     assert planned.code == 3, planned
     assert {change["node"] for change in planned.json["changes"]} == set(NODES)
     assert "tcp dport 4444 accept" in planned.out
-    assert converged(lab).json["changed"] == 3
+    assert apply_firewall(lab).json["changed"] == 3
 
 
 def test_the_firewall_starts_before_the_network(lab: Stack) -> None:
@@ -193,7 +193,7 @@ def test_the_firewall_and_other_tables_do_not_disturb_each_other(lab: Stack) -> 
         lab.on("web1", "systemctl restart cluster-firewall")
         assert "4444" in lab.on("web1", "nft list table inet own")
         lab.on("web1", "nft delete table inet cluster")
-        converged(lab)
+        apply_firewall(lab)
         assert "4444" in lab.on("web1", "nft list table inet own")
     finally:
         lab.on("web1", "mv /etc/nftables.kept /etc/nftables.conf; nft delete table inet own")
@@ -215,8 +215,8 @@ SHUT = HEAD + (
 
 
 @pytest.fixture
-def shutting_out(lab: Stack, tmp_path: Path) -> list[str]:
-    """Return an ansible-playbook command that blocks SSH, although its argument `rules` claims to allow SSH."""
+def lockout_command(lab: Stack, tmp_path: Path) -> list[str]:
+    """Return an ansible-playbook command that blocks SSH, although it tells the module that SSH is allowed."""
     claim = {"name": "ssh", "who": "SSH", "protocol": "tcp", "port": 22, "addresses": [], "limited": False}
     args = {"content": SHUT, "rollback": ROLLBACK, "rules": [{**claim, "sources": ["0.0.0.0/0"]}]}
     tasks = [{"cluster.core.firewall": args}]
@@ -243,9 +243,9 @@ def ansible(words: list[str]) -> "subprocess.Popen[str]":
     )
 
 
-def test_rules_that_block_ssh_are_rolled_back(lab: Stack, shutting_out: list[str]) -> None:
+def test_rules_that_block_ssh_are_rolled_back(lab: Stack, lockout_command: list[str]) -> None:
     was = {node: table(lab, node) for node in ("lb1", "lb2")}
-    running = ansible(shutting_out)
+    running = ansible(lockout_command)
     output, _ = running.communicate(timeout=120)
     assert running.returncode != 0, output
     words = " ".join(output.split())
@@ -256,16 +256,16 @@ def test_rules_that_block_ssh_are_rolled_back(lab: Stack, shutting_out: list[str
 
 
 @only_in_drills
-def test_the_old_rules_return_if_the_control_machine_is_killed(lab: Stack, shutting_out: list[str]) -> None:
+def test_the_old_rules_return_if_the_control_machine_is_killed(lab: Stack, lockout_command: list[str]) -> None:
     was = table(lab, "lb1")
-    running = ansible([*shutting_out, "--limit", "lb1"])
+    running = ansible([*lockout_command, "--limit", "lb1"])
     wait_for("lb1 to load the new firewall rules", lambda: table(lab, "lb1") != was, 60, every=0.02)
     os.killpg(running.pid, signal.SIGKILL)
     running.communicate()
     lab.on("lb1", "systemctl daemon-reload")  # as a package upgrade might do in between
     back = wait_for("lb1 to restore the old firewall rules", lambda: table(lab, "lb1") == was, ROLLBACK + 10)
     print(f"the old rules were back {back:.1f} s after the control machine was killed")
-    assert converged(lab).json["changed"] == 0
+    assert apply_firewall(lab).json["changed"] == 0
 
 
 @only_in_drills
@@ -277,7 +277,7 @@ def test_up_continues_after_an_unconfirmed_run(lab: Stack) -> None:
     good = table(lab, "web1")
     folder = "/run/cluster/firewall"
     lab.on("web1", "nft insert rule inet cluster input tcp dport 4444 accept")
-    converged(lab)  # this leaves the rollback script on the node, as a killed run does
+    apply_firewall(lab)  # this leaves the rollback script on the node, as a killed run does
     lab.on(
         "web1",
         f"{{ echo '{HEAD}'; {SHOW}; }} > {folder}/before.nft; echo -n abandoned > {folder}/armed; "
@@ -285,7 +285,7 @@ def test_up_continues_after_an_unconfirmed_run(lab: Stack) -> None:
         f"--timer-property=AccuracySec=100ms sh {folder}/go-back abandoned; "
         "nft insert rule inet cluster input tcp dport 4444 accept",
     )
-    assert converged(lab).json["changed"] == 1
+    assert apply_firewall(lab).json["changed"] == 1
     gone = "systemctl list-units --all --no-legend 'cluster-firewall-way-back*'"
     wait_for("the firewall's rollback timer to be removed", lambda: lab.on("web1", gone) == "", ROLLBACK + 10)
     assert table(lab, "web1") == good
@@ -302,7 +302,7 @@ def test_an_excluded_control_machine_is_refused_before_a_change(lab: Stack, tmp_
     was = {node: table(lab, node) for node in NODES}
     done = cluster("up", tmp_path, "--only", "firewall")
     assert done.code == 1, done
-    assert "it would block this control machine: it connects from 10.89.65.1 to port 22" in done.err
+    assert "it would block this control machine, which connects from 10.89.65.1 to port 22" in done.err
     assert "add to the topology: firewall: {operators: [10.89.65.1/32]}" in done.err
     assert {node: table(lab, node) for node in NODES} == was
 
@@ -312,10 +312,10 @@ def test_a_disabled_firewall_is_removed(lab: Stack) -> None:
     good = path.read_text()
     path.write_text(good.replace("firewall:\n", "firewall:\n  enabled: false\n"))
     try:
-        converged(lab)
+        apply_firewall(lab)
         assert table(lab, "web1") == ""
         assert "not-found" in lab.on("web1", "systemctl show -P LoadState cluster-firewall")
-        assert converged(lab).json["changed"] == 0
+        assert apply_firewall(lab).json["changed"] == 0
     finally:
         path.write_text(good)
-    assert converged(lab).json["changed"] == 3
+    assert apply_firewall(lab).json["changed"] == 3

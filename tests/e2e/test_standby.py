@@ -274,7 +274,7 @@ def test_a_replaced_node_that_returns_is_ignored(shop: Shop) -> None:
     )
     done = cluster("up", shop.stack.folder, "--only", "database", "-n", "rep1", "-n", "free1", timeout=600)
     assert done.code == 1, done
-    assert "replicates as a node of this database, but is not one" in done.err
+    assert "replicates from this database, but is not one of its nodes" in done.err
     shop.up()
     shop.stack.settle(120)
 

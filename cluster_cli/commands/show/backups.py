@@ -89,7 +89,7 @@ def node_tables(node: str, entry: Document) -> Iterator[Columns | Text]:
         return
     for name, backups in entry["databases"].items():
         yield Text.assemble((f"{name} on {node}", "bold"), f"  {entry['store']}")
-        yield copies_table(backups["backups"])
+        yield database_table(backups["backups"])
         yield from (Text(line) for line in binlog_line(backups["backups"]))
         yield restore_test_line(backups["proof"])
     for name, rows in entry["files"].items():
@@ -122,7 +122,7 @@ def own_files_line(node: str, rows: list[Document]) -> Text:
     return Text(f"topology and secrets on {node}: {len(rows)} versions, the latest {rows[-1]['id']}")
 
 
-def copies_table(backups: list[Document]) -> Columns:
+def database_table(backups: list[Document]) -> Columns:
     """Return a table with a row for each backup.
 
     It also has a row for each time the database was restored, because binary logs from after a restore cannot be

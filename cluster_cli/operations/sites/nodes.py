@@ -25,9 +25,9 @@ LiveSite = Live | LiveShare
 
 
 def pair(live: LiveSite) -> Pair:
-    """Return the pair of which a database or a share is a site."""
+    """Return the pair of sites that a database or a share belongs to."""
     found = (share_pair_of if isinstance(live, LiveShare) else pair_of)(live.workspace.topology, live.name)
-    assert found, "the command has selected a site"
+    assert found, "expected a database or share with two sites"
     return found
 
 
@@ -44,21 +44,21 @@ def wait_until(
     before: Reports,
     condition: Callable[[Reports], object],
     seconds: float,
-    doing: Callable[[Reports], str],
+    progress_text: Callable[[Reports], str],
     every: float = 0.3,
 ) -> Reports:
     """Return the reports as soon as they meet a condition, or the last ones after `seconds`.
 
     Args:
         before: Earlier reports. Nodes that did not answer then are not asked, because that takes long.
-        doing: Returns a text about the progress.
+        progress_text: Returns a text about the progress.
         every: The pause between two queries, in seconds.
     """
     reports = before
     for _ in attempts(seconds, every):
         if condition(reports := read_reports(live, before.reached)):
             break
-        live.tell(live.nodes[0], doing(reports))
+        live.tell(live.nodes[0], progress_text(reports))
     return reports
 
 
@@ -85,13 +85,13 @@ def send_record(live: LiveSite, record: Record, nodes: Collection[str]) -> set[s
     return {node for node, stored in live.on_all(list(nodes), send).items() if stored}
 
 
-def move_record(reports: Reports, site: str) -> Record:
+def record_for_move(reports: Reports, site: str) -> Record:
     """Return the record that moves the writes to a site."""
     return reports.record.moved_to(site, time.time())
 
 
 def is_open(reports: Reports, site: str) -> bool:
-    """Return whether a site is the active one, and takes writes on all members that can."""
+    """Return whether a site is active, and every member that may take writes is writable."""
     record = reports.record
     members = [state for state in reports.at(site) if state.may_write]
     is_active = record.active == site and not record.moving
@@ -114,7 +114,7 @@ def refuse_silent_members(reports: Reports, nodes: Collection[str]) -> None:
     if silent := [node for node in reports.silent_members() if node in nodes]:
         what = f"the server of {silent[0]} runs, but cluster-sites.service there does not answer"
         hint = f"start the service with `cluster up --only sites`, or stop the server of {silent[0]}"
-        raise refused(what, "no site would open without it:", hint, evidence(reports))
+        raise refused(what, "a site takes no writes until this service answers:", hint, evidence(reports))
 
 
 def evidence(reports: Reports) -> tuple[str, ...]:

@@ -16,9 +16,9 @@ from cluster_cli.operations.sites.nodes import (
     LiveSite,
     evidence,
     is_open,
-    move_record,
     pair,
     read_reports,
+    record_for_move,
     recovery,
     refuse_silent_members,
     send_record,
@@ -135,7 +135,7 @@ def carry_out(live: LiveSite, plan: Plan) -> None:
 
 def take_writes(live: LiveSite, reports: Reports, protection: Protection) -> None:
     """Stop the other site as far as possible, apply what has arrived, and take the writes."""
-    record = move_record(reports, live.name)
+    record = record_for_move(reports, live.name)
     record = replace(record, alone=record.alone or protection is Protection.NONE)
     stored = send_record(live, record, reports.records)
     reports = wait_for_other_site(live, reports, protection, record, stored)

@@ -12,8 +12,8 @@ from cluster_cli.operations.sites.nodes import (
     LiveSite,
     evidence,
     is_open,
-    move_record,
     read_reports,
+    record_for_move,
     recovery,
     refuse_silent_members,
     send_record,
@@ -102,7 +102,7 @@ def carry_out(live: LiveSite, plan: Plan) -> None:
 
 def begin_move(live: LiveSite, reports: Reports) -> None:
     """Give the record of the move to one node. Its service tells the others sooner than this command could."""
-    record = move_record(reports, live.name)
+    record = record_for_move(reports, live.name)
     first = [state.node for state in reports.at(live.name)][:1]
     if not send_record(live, record, first):
         send_record(live, record, reports.records)
@@ -137,7 +137,7 @@ def caught_up(live: LiveSite, reports: Reports) -> Reports:
 def return_writes(live: LiveSite, reports: Reports) -> ClusterError:
     """Move the writes back to the other site, and return the error for the failed switch."""
     old, why = reports.pair.other(live.name), reports.problem(live.name) or f"it has {missing(reports, live.name)}"
-    send_record(live, move_record(reports, old), reports.records)
+    send_record(live, record_for_move(reports, old), reports.records)
     reports = wait_until(
         live, reports, lambda now: is_open(now, old), MOVE_SECONDS, lambda _: f"returning to {old}"
     )

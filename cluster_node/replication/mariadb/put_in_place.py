@@ -1,8 +1,8 @@
-"""Replace the data directory with a received copy. The previous data is kept.
+"""Replace the data directory with a received copy. Previous data is kept, unless it is disposable.
 
-A data directory that is a mount point cannot be renamed. Its previous data moves to a subdirectory instead, and
-the copy arrives there too. The server and mariabackup skip that subdirectory (`ignore_db_dirs`); they would treat
-any other subdirectory as a schema.
+A data directory that is a mount point cannot be renamed. In that case, one subdirectory holds the previous data
+and the incoming copy, each in its own folder. The server and mariabackup skip that subdirectory
+(`ignore_db_dirs`); they would treat any other subdirectory as a schema.
 """
 
 import os

@@ -55,7 +55,7 @@ class Scanner:
     node: str = ""
 
 
-def calls(
+def open_ports(
     stack: Stack, scanner: Scanner, target: str, protocol: str, ports: "range | tuple[int, ...]"
 ) -> set[int]:
     """Return the ports of the target that answer."""

@@ -18,7 +18,7 @@ COLLECT = {
     ),
 }
 DAC_READ_SEARCH = 1 << 2  # capability.h
-MOST_EXPOSED = 3.0
+MAX_EXPOSURE_SCORE = 3.0
 
 
 def test_service_runs_and_starts_at_boot(observed):
@@ -27,7 +27,7 @@ def test_service_runs_and_starts_at_boot(observed):
 
 def test_service_has_read_access_only(observed):
     assert int(observed["capabilities"].stdout.split()[1], 16) == DAC_READ_SEARCH
-    sandbox.is_limited(observed["sandbox"], MOST_EXPOSED)
+    sandbox.is_limited(observed["sandbox"], MAX_EXPOSURE_SCORE)
 
 
 def test_only_backup_nodes_get_data(observed):

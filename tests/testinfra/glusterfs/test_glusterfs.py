@@ -7,7 +7,7 @@ import units
 
 from cluster_cli.nodes.collect import Program
 
-MOST_EXPOSED = 5.5  # high, because the server reads and writes files on behalf of all users
+MAX_EXPOSURE_SCORE = 5.5  # high, because the server reads and writes files on behalf of all users
 # Connects to a brick without a certificate, and prints whether the connection stays open.
 CLIENT = """
 import socket, ssl, subprocess, sys
@@ -51,4 +51,4 @@ def test_clients_need_a_certificate(observed):
 
 
 def test_service_is_sandboxed(observed):
-    sandbox.is_limited(observed["sandbox"], MOST_EXPOSED)
+    sandbox.is_limited(observed["sandbox"], MAX_EXPOSURE_SCORE)

@@ -15,7 +15,7 @@ LOG_IN = (
 
 def neighbour(node):
     """Return the next node in the list. Each node thus opens and accepts one connection."""
-    patterns = node.vars["ssh_trust_host_patterns"]  # the names, then the address of each node
+    patterns = node.vars["ssh_trust_host_patterns"]  # for each node: its names, then its address
     own = node.vars["ssh_trust_source_addresses"][0]
     return patterns[(patterns.index(own) + 1) % len(patterns)]
 

@@ -17,7 +17,7 @@ def state(usage: int, *, able: bool = True) -> dict[str, Any]:
 
 
 @pytest.mark.parametrize(
-    ("looks", "chosen"),
+    ("states", "chosen"),
     [
         ({"db1": state(2), "db2": state(1), "db3": state(0)}, "db3"),
         ({"db1": state(1), "db2": state(0), "db3": state(0)}, "db2"),
@@ -27,8 +27,8 @@ def state(usage: int, *, able: bool = True) -> dict[str, Any]:
         ({}, ""),
     ],
 )
-def test_the_node_that_clients_use_least_is_first(looks: dict[str, dict[str, Any]], chosen: str) -> None:
-    assert least_used(looks, MEMBERS) == chosen
+def test_the_node_that_clients_use_least_is_first(states: dict[str, dict[str, Any]], chosen: str) -> None:
+    assert least_used(states, MEMBERS) == chosen
 
 
 def test_the_message_names_the_settings_and_not_their_values() -> None:
@@ -40,7 +40,7 @@ def test_the_message_names_the_settings_and_not_their_values() -> None:
     )
 
 
-def test_a_server_that_an_interrupted_trial_stopped_is_started_first(
+def test_a_server_left_stopped_is_started_before_the_next_trial(
     monkeypatch: pytest.MonkeyPatch, tmp_path: Path
 ) -> None:
     """Otherwise the new settings would be neither checked nor tried on that server."""

@@ -53,7 +53,8 @@ def node(tmp_path, monkeypatch):
     return tmp_path
 
 
-def test_a_waiting_server_is_found(node):
+@pytest.mark.usefixtures("node")
+def test_a_waiting_server_is_found():
     assert reform.waiting_server() == (56, OWN)
 
 

@@ -36,7 +36,7 @@ class Primary(Server):
 
 
 @pytest.fixture(autouse=True)
-def _soon(monkeypatch: pytest.MonkeyPatch) -> None:
+def _short_reconnect_wait(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(connections, "RECONNECT_SECONDS", 0.2)
     monkeypatch.setattr(connections.time, "sleep", lambda _: None)
 
@@ -49,5 +49,5 @@ def test_a_foreign_replica_is_disconnected(node: Node) -> None:
 
 def test_a_foreign_replica_that_reconnects_is_an_error(node: Node) -> None:
     node(Primary(reconnect=True))
-    with pytest.raises(RefusedError, match=r"192\.0\.2\.9 replicates as a node of this database, but is not one"):
+    with pytest.raises(RefusedError, match=r"192\.0\.2\.9 replicates from this database, but is not one of its"):
         connections.disconnect_unknown_replicas()

@@ -4,7 +4,7 @@ import io
 
 from rich.console import Console, RenderableType
 
-from cluster_cli.commands.show.backups import copies_table, files_table
+from cluster_cli.commands.show.backups import database_table, files_table
 
 BACKUP = {
     "id": "20261127T140327Z-incremental-3f9c1a",
@@ -25,7 +25,7 @@ def lines(table: RenderableType) -> list[str]:
 
 
 def test_a_restore_does_not_widen_the_first_column() -> None:
-    assert lines(copies_table([BACKUP, {"kind": "binlogs"}, RESTORE])) == [
+    assert lines(database_table([BACKUP, {"kind": "binlogs"}, RESTORE])) == [
         "id (time in UTC)                     node  size  stored  duration  tested",
         "20261127T140327Z-incremental-3f9c1a  db3   1 GB  61 MB   112.3 s   yes",
         "2026-11-28T09:00:00  put back to 199982237-1-42",

@@ -184,7 +184,7 @@ def require_access(module):
         return
     source, _, server, port = caller.split()
     module.fail_json(
-        msg="the firewall was not changed, because it would block this control machine: it connects from "
+        msg="the firewall was not changed, because it would block this control machine, which connects from "
         f"{parse_address(source)} to port {port} of {parse_address(server)}, and no rule accepts that; "
         f"{remedy(rules, caller)}"
     )
