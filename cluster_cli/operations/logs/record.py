@@ -9,7 +9,8 @@ from typing import Any
 
 SCHEMA_VERSION = 1
 SEVERITIES = ("emerg", "alert", "crit", "err", "warning", "notice", "info", "debug")  # RFC 5424, section 6.2.1
-FIELDS = (
+PRIORITIES = {str(number): name for number, name in enumerate(SEVERITIES)}
+FIELDS = (  # the journal fields that are read; see systemd.journal-fields(7)
     "MESSAGE",
     "PRIORITY",
     "SYSLOG_IDENTIFIER",
@@ -19,12 +20,12 @@ FIELDS = (
     "_SYSTEMD_UNIT",
     "_TRANSPORT",
     "_UID",
-)  # of a journal; systemd.journal-fields(7)
+)
 RECEIVER_LINE = re.compile(
     r"(?P<at>\S+) (?P<node>\S+) (?P<service>\S+) (?P<severity>\S+) (?P<uid>\S+) "
     r"(?P<speaker>\S+)\[(?P<pid>[^\]]*)\]: ?(?P<message>.*)"
 )
-PART = r"[A-Za-z0-9_.]*[A-Za-z_][A-Za-z0-9_.]*"
+PART = r"[0-9.]*[A-Za-z_][A-Za-z0-9_.]*"
 UNIT = re.compile(rf"({PART}(?:-{PART})*)(-[0-9]+)*(@.*)?\.service")
 
 
@@ -65,19 +66,30 @@ def from_line(line: str) -> Record | None:
 
 
 def from_journal(node: str, row: Mapping[str, Any]) -> Record:
-    """Convert a journal entry in JSON to a record. journalctl prints a non-UTF-8 message as a list of bytes."""
-    text = row.get("MESSAGE") or ""
+    """Convert a journal entry in JSON to a record."""
     seconds = int(row["__REALTIME_TIMESTAMP"]) / 1e6
     return Record(
         at=datetime.fromtimestamp(seconds, UTC).isoformat(timespec="microseconds"),
         node=node,
         service=service(row),
-        severity=SEVERITIES[int(row.get("PRIORITY", 6))],
+        severity=PRIORITIES.get(text_of(row.get("PRIORITY")), "info"),
         uid=str(row.get("_UID", "-")),
-        speaker=str(row.get("SYSLOG_IDENTIFIER") or row.get("_COMM") or "-"),
+        speaker=text_of(row.get("SYSLOG_IDENTIFIER") or row.get("_COMM") or "-"),
         pid=str(row.get("_PID", "-")),
-        message=text if isinstance(text, str) else bytes(text).decode(errors="replace"),
+        message=text_of(row.get("MESSAGE")),
     )
+
+
+def text_of(value: Any) -> str:
+    """Return the text of a journal field.
+
+    journalctl prints a value that is not UTF-8 as a list of bytes, and a repeated field as a list of values.
+    """
+    if not isinstance(value, list):
+        return "" if value is None else str(value)
+    if all(isinstance(each, int) for each in value):
+        return bytes(value).decode(errors="replace")
+    return " ".join(map(text_of, value))
 
 
 def service(row: Mapping[str, Any]) -> str:

@@ -69,6 +69,13 @@ def test_the_service_of_a_record_is_its_unit(fields: dict[str, str], service: st
     assert from_journal("a", {"__REALTIME_TIMESTAMP": "1", **fields}).service == service
 
 
+@pytest.mark.parametrize("priority", ["", "high", "9", None, ["3", "4"]])
+def test_a_journal_entry_with_unusual_fields_is_read(priority: object) -> None:
+    """Any program can send these to the journal."""
+    found = from_journal("a", {"__REALTIME_TIMESTAMP": "1", "PRIORITY": priority, "MESSAGE": ["one", [104, 105]]})
+    assert (found.severity, found.message) == ("info", "one hi")
+
+
 def test_journal_entries_may_have_bytes_and_lack_fields() -> None:
     found = from_journal("a", {"__REALTIME_TIMESTAMP": "1769860800000001", "MESSAGE": [104, 105, 255]})
     assert found == Record(
