@@ -21,7 +21,7 @@ SHARE_SITES = CHECKOUT / "tests/golden/inventories/share-sites.yml"
 WATCHER = "mon1"
 STEP = 15  # seconds between two values of a series
 MARGIN = 120  # seconds that a rule may take to fire, in addition to its `for`
-LONG, HOURS = 1200, 4000  # seconds; longer cases are evaluated less often
+LONG, HOURS = 1200, 4000  # seconds; cases that are longer than these use a larger evaluation interval
 DAY, WEEK = 86400, 7 * 86400
 Rules = list[dict[str, Any]]
 
@@ -87,27 +87,29 @@ SITE_WRITES = 'cluster_site_writable{{database="main",group="{}"}}'
 UP = 'up{job="node",instance="lb1"}'
 DISK = {"instance": "db1", "mountpoint": "/"}
 AVAIL, SIZE = (f'node_filesystem_{what}_bytes{{instance="db1",mountpoint="/"}}' for what in ("avail", "size"))
-LEFT = 'node_filesystem_free_bytes{instance="db1",mountpoint="/"}'
-FREE, FILES = (f'node_filesystem_{what}{{instance="db1",mountpoint="/"}}' for what in ("files_free", "files"))
+FREE_BYTES = 'node_filesystem_free_bytes{instance="db1",mountpoint="/"}'
+FREE_INODES, FILES = (
+    f'node_filesystem_{what}{{instance="db1",mountpoint="/"}}' for what in ("files_free", "files")
+)
 MEM = 'node_memory_Mem{}_bytes{{instance="db1"}}'
 CERT = 'cluster_certificate_not_{}_seconds{{instance="db1",certificate="monitoring"}}'
 HELD = 'cluster_virtual_ip_held{{instance="{}",address="192.0.2.100"}}'
 WRITES = 'cluster_database_writable{{instance="{}",database="{}"}}'
 ANSWERS = 'haproxy_backend_http_responses_total{{instance="lb1",proxy="shop",code="{}"}}'
 SLOW = 'haproxy_backend_response_time_average_seconds{instance="lb1",proxy="shop"}'
-ASKED = 'haproxy_backend_http_requests_total{instance="lb1",proxy="shop"}'
+REQUESTS = 'haproxy_backend_http_requests_total{instance="lb1",proxy="shop"}'
 SERVER_UP = 'cluster_backend_server_up{{instance="{}",proxy="api",server="{}"}}'
 POOL_UP = 'haproxy_backend_status{instance="lb1",proxy="shop",state="UP"}'
-SEEN = {"balancer": "edge", "frontend": "shop", "address": "192.0.2.100", "proxy": "shop"}
-PROBE = 'probe_{}{{job="frontends",instance="{}",' + ",".join(f'{k}="{v}"' for k, v in SEEN.items()) + "}}"
+PROBE_LABELS = {"balancer": "edge", "frontend": "shop", "address": "192.0.2.100", "proxy": "shop"}
+PROBE = 'probe_{}{{job="frontends",instance="{}",' + ",".join(f'{k}="{v}"' for k, v in PROBE_LABELS.items()) + "}}"
 OFFICE_HOURS = [(20.0, DAY // 2), (100.0, DAY // 2)] * 7  # requests per second at night and by day
-NIGHTS = [(0.1, DAY // 2), (0.3, DAY // 2)] * 7  # response times in seconds, during and without backups
+NIGHTS = [(0.1, DAY // 2), (0.3, DAY // 2)] * 7  # response times in seconds: 0.1 normally, 0.3 during backups
 SESSIONS, SESSION_LIMIT = (
     f'haproxy_frontend_{what}_sessions{{instance="lb1",proxy="shop"}}' for what in ("current", "limit")
 )
 LAG = 'cluster_database_lag_seconds{instance="rep2",database="orders"}'
 CONNECTIONS = 'haproxy_frontend_{}_sessions{{instance="lb1",proxy="shop"}}'
-THREADS, MOST = (
+THREADS, MAX_CONNECTIONS = (
     'mysql_global_status_threads_connected{instance="db1"}',
     'mysql_global_variables_max_connections{instance="db1"}',
 )
@@ -116,7 +118,7 @@ QUOTA, STORED = (
     f'etcd_{what}_bytes{{instance="web1"}}' for what in ("server_quota_backend", "mvcc_db_total_size_in")
 )
 BACKUP = 'cluster_backup_last_success_timestamp_seconds{{instance="mon1",database="{}",kind="{}"}}'
-WELL_WRITTEN = {
+HEALTHY_WRITERS = {
     WRITES.format("db1", "main"): always(1),
     WRITES.format("db2", "main"): always(1),
     WRITES.format("rep1", "orders"): always(1),
@@ -126,7 +128,7 @@ WELL_WRITTEN = {
 
 def disk(size: int, free: int, avail: int) -> dict[str, str]:
     """Return the series of a file system with constant use."""
-    return {SIZE: always(size), LEFT: always(free), AVAIL: always(avail)}
+    return {SIZE: always(size), FREE_BYTES: always(free), AVAIL: always(avail)}
 
 
 def missing(alert: str, kind: str, name: str = "orders") -> Case:
@@ -162,7 +164,7 @@ CASES: tuple[Case, ...] = (
     Case(
         "DiskFilling",
         disk(size=100, free=15, avail=15),
-        disk(size=100, free=25, avail=19),  # six are reserved for root: df shows 80 %
+        disk(size=100, free=25, avail=19),  # without root's reserve, df shows 80 %
         DISK,
         "85",
     ),
@@ -197,15 +199,15 @@ CASES: tuple[Case, ...] = (
     ),
     Case(
         "InodesFillSoon",
-        {FREE: "4e6-1e3x{n}", FILES: always(10e6)},
-        {FREE: "4e6-100x{n}", FILES: always(10e6)},
+        {FREE_INODES: "4e6-1e3x{n}", FILES: always(10e6)},
+        {FREE_INODES: "4e6-100x{n}", FILES: always(10e6)},
         DISK,
         seconds=6 * 3600 + 600,
     ),
     Case(
         "InodesFilling",
-        {FREE: always(15), FILES: always(100)},
-        {FREE: always(25), FILES: always(100)},
+        {FREE_INODES: always(15), FILES: always(100)},
+        {FREE_INODES: always(25), FILES: always(100)},
         DISK,
         "85",
     ),
@@ -305,32 +307,32 @@ CASES: tuple[Case, ...] = (
         "FrontendFailing",
         {PROBE.format("success", "mon1"): always(0)},
         {PROBE.format("success", "mon1"): always(1)},
-        SEEN,
+        PROBE_LABELS,
     ),
     Case(
         "FrontendFailing",
         {PROBE.format("success", each): always(0) for each in ("mon1", "mon2")},  # one alert, not two
         {PROBE.format("success", "mon1"): "1 0 1x{n}"},
-        SEEN,
+        PROBE_LABELS,
     ),
     Case(
         "FrontendSlow",
         {PROBE.format("success", "mon1"): always(1), PROBE.format("duration_seconds", "mon1"): always(0.75)},
         {PROBE.format("success", "mon1"): always(0), PROBE.format("duration_seconds", "mon1"): always(5)},
-        SEEN,
+        PROBE_LABELS,
         "750ms",
     ),
     Case(
         "FrontendCertificateEnds",
         {PROBE.format("ssl_earliest_cert_expiry", "mon1"): always(86400)},
         {PROBE.format("ssl_earliest_cert_expiry", "mon1"): always(20 * 86400)},
-        SEEN,
+        PROBE_LABELS,
         "23h 55m 30s",
     ),
     Case(
         "AnswersSlow",
-        {SLOW: always(0.75), ASKED: growing(15)},
-        {SLOW: always(0.75), ASKED: growing(6)},  # only the monitoring sends requests
+        {SLOW: always(0.75), REQUESTS: growing(15)},
+        {SLOW: always(0.75), REQUESTS: growing(6)},  # only the monitoring sends requests
         {"balancer": "edge", "proxy": "shop"},
         "750ms",
     ),
@@ -358,14 +360,14 @@ CASES: tuple[Case, ...] = (
     Case("ShareNotHealed", *one("cluster_share_unhealed_files", 3, 0, says="3", instance="rep1", share="uploads")),
     Case(
         "DatabaseNoWriter",
-        {**WELL_WRITTEN, WRITES.format("rep1", "orders"): always(0)},
-        WELL_WRITTEN,
+        {**HEALTHY_WRITERS, WRITES.format("rep1", "orders"): always(0)},
+        HEALTHY_WRITERS,
         {"database": "orders"},
     ),
     Case(
         "DatabaseTwoWriters",
-        {**WELL_WRITTEN, WRITES.format("rep2", "orders"): always(1)},
-        WELL_WRITTEN,
+        {**HEALTHY_WRITERS, WRITES.format("rep2", "orders"): always(1)},
+        HEALTHY_WRITERS,
         {"database": "orders"},
         "2",
     ),
@@ -373,12 +375,12 @@ CASES: tuple[Case, ...] = (
     Case("DatabaseNodeUnfit", *one("cluster_database_readable", 0, 1, instance="db1", database="main")),
     Case(
         "DatabaseConnections",
-        {THREADS: always(90), MOST: always(100)},
-        {THREADS: always(80), MOST: always(100)},
+        {THREADS: always(90), MAX_CONNECTIONS: always(100)},
+        {THREADS: always(80), MAX_CONNECTIONS: always(100)},
         {"instance": "db1"},
         "90",
     ),
-    *running_out("DatabaseConnectionsEndSoon", THREADS, MOST, {"instance": "db1"}),
+    *running_out("DatabaseConnectionsEndSoon", THREADS, MAX_CONNECTIONS, {"instance": "db1"}),
     *running_out("FrontendSessionsEndSoon", SESSIONS, SESSION_LIMIT, {"instance": "lb1", "proxy": "shop"}),
     *(
         Case(
@@ -400,8 +402,8 @@ CASES: tuple[Case, ...] = (
     *(
         Case(
             "TrafficUnusual",
-            {ASKED: rates(*OFFICE_HOURS, (60, DAY), step=60)},
-            {ASKED: well},
+            {REQUESTS: rates(*OFFICE_HOURS, (60, DAY), step=60)},
+            {REQUESTS: well},
             {"proxy": "shop"},
             "3",
             WEEK + 5400,
@@ -416,8 +418,8 @@ CASES: tuple[Case, ...] = (
     ),
     Case(
         "TrafficUnusual",
-        {ASKED: rates(*OFFICE_HOURS, (20, DAY // 2), (40, DAY // 2), step=60)},
-        {ASKED: rates(*OFFICE_HOURS, (20, DAY // 2), (100, DAY // 2), step=60)},  # as every day at this time
+        {REQUESTS: rates(*OFFICE_HOURS, (20, DAY // 2), (40, DAY // 2), step=60)},
+        {REQUESTS: rates(*OFFICE_HOURS, (20, DAY // 2), (100, DAY // 2), step=60)},  # as every day at this time
         {"proxy": "shop"},
         "400m",
         WEEK + DAY // 2 + 5400,
@@ -426,16 +428,16 @@ CASES: tuple[Case, ...] = (
     *(
         Case(
             "AnswersSlower",
-            {ASKED: rates((10, 8 * DAY), step=60), SLOW: stretches(*NIGHTS, (0.4, DAY), step=60)},
-            {ASKED: rates((10, 8 * DAY), step=60), SLOW: stretches(*well, step=60)},
+            {REQUESTS: rates((10, 8 * DAY), step=60), SLOW: stretches(*NIGHTS, (0.4, DAY), step=60)},
+            {REQUESTS: rates((10, 8 * DAY), step=60), SLOW: stretches(*well, step=60)},
             {"proxy": "shop"},
             "400ms",
             WEEK + DAY // 2 - 5400,
             60,
         )
         for well in (
-            [*NIGHTS, (0.1, DAY // 2), (0.3, DAY // 2)],  # as every night
-            [(0.01, WEEK), (0.04, DAY)],  # too short to notice
+            [(0.3, DAY // 2), (0.1, DAY // 2)] * 8,  # as every day at this time
+            [(0.01, WEEK), (0.04, DAY)],  # slower, but still too fast to matter
             [(0.2, WEEK), (0.35, DAY)],  # less than twice as long
             [(0.1, WEEK), (0.6, DAY)],  # AnswersSlow covers this
         )
