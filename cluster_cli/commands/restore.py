@@ -100,9 +100,9 @@ def command(
     """Restore a database to a point in time, either as a copy on a backup node or over the running
     database. Also restores files, caches, the topology and the secrets.
 
-    For a database, choose the target with --to, --node or --table. DATABASE can also be
-    the name of a cache or of an entry under `backup.files`, or `cluster` for the topology
-    and the secrets.
+    For a database, choose the target with --to, --node or --table. Instead of a database,
+    you can name a cache or an entry under `backup.files`. To restore the topology and the
+    secrets, give the word `cluster` as DATABASE.
 
     --at gives the point in time: a date and time, or a GTID position (for MySQL, a
     GTID set as in `@@gtid_executed`). With --before-query, the point in time is just before

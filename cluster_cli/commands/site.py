@@ -10,9 +10,9 @@ def command() -> None:
     """Work with the sites of a cluster. A site consists of the nodes that have the same `site` in the topology.
 
     \b
-    cluster site switch west               move all writes to west, without a loss
+    cluster site switch west               let west take the writes, without losing data
     cluster site promote west              let west take the writes after the other site was lost
-    cluster site rejoin east               make east a replica again; save writes that only it has
+    cluster site rejoin east               make east a replica again; save its extra writes
     cluster site writes east               show the writes that rejoin saved
     cluster site cut west                  in a lab: drop all packets to and from other sites
     cluster site reconnect                 end the cut

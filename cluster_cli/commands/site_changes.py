@@ -19,7 +19,7 @@ if TYPE_CHECKING:
 site_argument = click.argument("site", shell_complete=database_names)
 
 
-@click.command(short_help="Move the writes to another site, without a loss.")
+@click.command(short_help="Move the writes to another site, without losing data.")
 @site_argument
 @operation_options
 def switch(site: str, **rest: Any) -> None:
@@ -67,7 +67,7 @@ def promote(site: str, **rest: Any) -> None:
     run_on_sites("site-promote", operation, operation, caches.Promotion(site), site, {}, **rest)
 
 
-@click.command(short_help="Let a site follow the active one again.")
+@click.command(short_help="Make a site a replica of the site that takes the writes.")
 @site_argument
 @click.option(
     "--clone",

@@ -5,7 +5,7 @@ Usage: group-member AUTHORITY ADDRESS...
 AUTHORITY is the file of the certificate authority, and the addresses are those of all members.
 
 If the server is outside its group and another member reports that the group works, the server joins. The program
-never starts a group that could have other members. It restarts the group only if this server was its only member.
+bootstraps the group only if this server was its only member, so it never creates a second group.
 """
 
 import subprocess
@@ -36,22 +36,22 @@ def main() -> None:
     printed, pause, commits, login = "", CHECK_SECONDS, StuckCommits(), LoginCheck()
     while True:
         try:
-            done = check(addresses, authority, commits)
+            message = check(addresses, authority, commits)
             pause = CHECK_SECONDS
             login.reset()
         except (pymysql.MySQLError, OSError, subprocess.SubprocessError) as error:
             now = time.monotonic()
             login.record_failure(error, now)
-            done = login.kill_if_overdue(now) or f"cannot check the server: {error}"
+            message = login.kill_if_overdue(now) or f"cannot check the server: {error}"
             pause = min(LONGEST_PAUSE, 2 * pause)
-        if done and done != printed:
-            print(done, flush=True)
-            printed = done
+        if message and message != printed:
+            print(message, flush=True)
+            printed = message
         time.sleep(pause)
 
 
 def check(addresses: Sequence[str], authority: str, commits: StuckCommits) -> str:
-    """Check the server once, and make it leave or join the group if necessary. Return what was done, or ""."""
+    """Check the server once, and make it leave or join the group if necessary. Return a message, or ""."""
     with connect() as server:
         group = members(server)
         state = own_state(group)

@@ -17,7 +17,7 @@ from cluster_node.sites.follower import Follower
 from cluster_node.sites.peers import Peers
 from cluster_node.sites.record import Record
 from cluster_node.sites.settings import Pair
-from cluster_node.sites.state import NodeState, furthest, is_same_line
+from cluster_node.sites.state import NodeState, furthest, shares_history
 
 RESTORE_NOTE = "/var/lib/cluster/restore.json"  # written by `cluster restore`
 SQL_SECONDS = 10
@@ -146,11 +146,11 @@ class Controller(BaseController):
         elif own.member:
             answers = [each for each in self.peers.fresh().values() if each.state and each.state.site != own.site]
             latest = furthest(each.state for each in answers if each.state and each.state.owns_history)
-            if latest and is_same_line(own, latest):
+            if latest and shares_history(own, latest):
                 self.delay.reported(
                     next(each.observed for each in answers if each.state is latest), latest.position
                 )
-            elif latest and not is_same_line(latest, own):
+            elif latest and not shares_history(latest, own):
                 self.delay.reset(None)
             self.delay.reached(own.position)
 

@@ -3,7 +3,7 @@
 from collections.abc import Iterable, Mapping, Sequence
 
 from cluster_node.sites.record import Record
-from cluster_node.sites.state import NodeState, has_all_of, is_same_line
+from cluster_node.sites.state import NodeState, has_all_of, shares_history
 
 States = Mapping[str, NodeState]  # the nodes that answer, by name
 
@@ -57,7 +57,7 @@ def preferred(sources: Sequence[NodeState]) -> Sequence[NodeState]:
 
 def is_older_report(source: NodeState, node: NodeState) -> bool:
     """Return whether the source's report is outdated: the node already has a newer history of that site."""
-    return node.history is not None and node.history.site == source.site and is_same_line(source, node)
+    return node.history is not None and node.history.site == source.site and shares_history(source, node)
 
 
 def has_lost_data(node: NodeState, other_site: Sequence[NodeState], record: Record) -> bool:

@@ -10,7 +10,7 @@ from cluster_node.sites.decisions import States, at_site, is_closed, is_older_re
 from cluster_node.sites.engines.engine import Engine
 from cluster_node.sites.record import Record
 from cluster_node.sites.settings import Pair
-from cluster_node.sites.state import NodeState, has_all_of, is_same_line, last_common
+from cluster_node.sites.state import NodeState, has_all_of, last_common, shares_history
 
 SETTLE_SECONDS = 2.0  # a member that has left the group gets this time to notice it, and to stop its replication
 CONNECT_SECONDS = 5.0  # a source that is not connected for this long is given up
@@ -40,7 +40,7 @@ class Follower:
             self.not_before = clock() + SETTLE_SECONDS
         self.members = own.members
         active = [each for each in at_site(states, self.pair.other_site) if each.member and each.owns_history]
-        sources = preferred([each for each in active if is_same_line(own, each) or is_older_report(each, own)])
+        sources = preferred([each for each in active if shares_history(own, each) or is_older_report(each, own)])
         if own.position != self.failed_at:
             self.report(*self.obstacle(own, active, sources))
         if own.receiver:

@@ -130,7 +130,7 @@ def next_history(own: NodeState, position: str) -> History:
     return History(secrets.token_hex(8), own.site, own.group, ancestors)
 
 
-def is_same_line(node: NodeState, source: NodeState) -> bool:
+def shares_history(node: NodeState, source: NodeState) -> bool:
     """Return whether a node has the history of the source, or a part of the history that the source continues."""
     if node.history is None or source.history is None:
         return False
@@ -154,7 +154,7 @@ def last_common(node: NodeState, source: NodeState) -> str | None:
 
 def has_all_of(source: NodeState, node: NodeState) -> bool:
     """Return whether the source has every transaction of a node."""
-    return is_same_line(node, source) and positions.reaches(source.position, node.position)
+    return shares_history(node, source) and positions.reaches(source.position, node.position)
 
 
 def furthest(states: Iterable[NodeState]) -> NodeState | None:

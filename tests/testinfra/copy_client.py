@@ -24,5 +24,5 @@ print(request(False), request(True))
 
 
 def ask(settings: str, path: str) -> Program:
-    """Return a question for COLLECT: the result of a request from the node to its own server."""
+    """Return a program for COLLECT that sends requests from the node to the server in its settings."""
     return Program(REQUESTS, (settings, path))

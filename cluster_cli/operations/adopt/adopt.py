@@ -1,4 +1,4 @@
-"""Write the topology of machines that are in use, without changing them."""
+"""Write a topology file for existing machines, without changing them."""
 
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
@@ -18,7 +18,7 @@ from cluster_cli.render.hosts import render
 from cluster_cli.render.load import TopologyError, parse
 
 HEADER = """\
-# Written by `cluster adopt` from the machines in use. Comments name the line from which a value comes.
+# Written by `cluster adopt` from existing machines. Comments show the configuration line of each value.
 # Check it with `cluster validate`, and see with `cluster plan` what would change.
 """
 
@@ -45,10 +45,10 @@ def adopt(name: str, destinations: Sequence[str], ssh_config: Path | None = None
     left, problems = tuple(sorted(set(found.left))), tuple[str, ...]()
     found.document["firewall"]["open"] += other_ports(found.document, machines)
     try:
-        parse(written(found))
+        parse(topology_text(found))
     except TopologyError as error:
         problems = tuple(error.rows)
-    return Adopted(written(found), left, problems)
+    return Adopted(topology_text(found), left, problems)
 
 
 def adopt_listed(name: str, inventory: Path, wanted: Sequence[str]) -> Adopted:
@@ -63,7 +63,7 @@ def adopt_listed(name: str, inventory: Path, wanted: Sequence[str]) -> Adopted:
         return adopt(name, [each.name for each in machines], Path(config.name))
 
 
-def written(found: Draft) -> str:
+def topology_text(found: Draft) -> str:
     """Return the text of the topology file. The `firewall` section is omitted if it opens no port."""
     document = {key: value for key, value in found.document.items() if value != {"open": []}}
     return HEADER + found.comment + text(document)

@@ -13,11 +13,11 @@ from cluster_cli.render.workspace import Workspace
 from cluster_cli.runs.run import Run
 from cluster_cli.topology.database_copies import backed_up
 from cluster_cli.topology.site_pairs import pairs
-from cluster_node.sites.state import NodeState, is_same_line
+from cluster_node.sites.state import NodeState, shares_history
 
 STAGE = "site-copy"
 SETTLE_SECONDS = 20.0
-# A Galera node serves no reads near the end of its backup. A short backup would end while the node is verified.
+# Time limit for the first backup. Near its end, a Galera node serves no reads, which would fail the verification.
 BACKUP_SECONDS = 60
 TABLES = """SELECT COUNT(*) FROM information_schema.tables
     WHERE table_schema NOT IN ('information_schema', 'mysql', 'performance_schema', 'sys')"""
@@ -32,11 +32,11 @@ def finish_copies(run: Run, reachable: Collection[str]) -> None:
 
 
 def fill_empty_sites(run: Run, reachable: Collection[str]) -> None:
-    """Copy the data to each passive site that has no tables. Wait briefly for sites that have data to follow."""
+    """Copy the data to each passive site that has no tables. Wait briefly until the others replicate."""
     for live, first in passive_sites(run, reachable):
         reports = wait_until(live, first, is_settled, SETTLE_SECONDS, lambda _: "")
         own, source = reports.latest(live.name), reports.latest(reports.record.active)
-        if own and source and source.owns_history and not is_same_line(own, source) and is_empty(live, own):
+        if own and source and source.owns_history and not shares_history(own, source) and is_empty(live, own):
             with run.stage(STAGE, f"Copy the data to {live.name}"):
                 copy.copy_site(with_progress(run, live), reports)
                 copy.wait_until_following(with_progress(run, live), reports)

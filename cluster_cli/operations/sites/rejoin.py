@@ -9,7 +9,7 @@ from cluster_cli.operations.sites import copy
 from cluster_cli.operations.sites.extra_writes import summary
 from cluster_cli.operations.sites.nodes import evidence, read_reports, step, wait_until
 from cluster_node.mysql import positions
-from cluster_node.sites.state import is_same_line, last_common
+from cluster_node.sites.state import last_common, shares_history
 
 START_SECONDS = 15.0
 
@@ -41,7 +41,7 @@ def make_plan(live: Live, clone: bool) -> Plan:
         return Plan("", f"copy all data of {active} to {live.name}", lines, stake, details | {"copy": True})
     if own is None:
         return Plan("", "", lines, first=Preparation(f"start the group of {live.name}", start_group))
-    if not clone and is_same_line(own, source) and not reports.needs_copy(live.name):
+    if not clone and shares_history(own, source) and not reports.needs_copy(live.name):
         return Plan("", f"let {live.name} follow {active}", lines, details=details)
     fork = last_common(own, source)
     if extra := positions.distance(own.position, fork) if fork else 0:

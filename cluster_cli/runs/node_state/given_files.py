@@ -14,7 +14,7 @@ from stat import S_ISDIR
 from cluster_cli.topology.files import exists, resolve_path
 from cluster_cli.topology.model import Topology
 
-MOST = 200_000  # a tree with more files and directories is not compared: every run regards it as changed
+MAX_FILES = 200_000  # a larger tree is not compared: every run regards it as changed
 
 
 class GivenFiles:
@@ -75,6 +75,6 @@ def fingerprint(path: Path, without: Collection[str] = ()) -> str:
         found.update(os.fsencode(f"{name}\0{row}\0"))
         waiting += [each for file in inner if file not in without and (each := f"{name}/{file}") not in without]
         count += 1
-        if count > MOST:
+        if count > MAX_FILES:
             return os.urandom(16).hex()
     return found.hexdigest()

@@ -127,7 +127,7 @@ def new_issuing(root: Authority, cluster: str, scope: Scope, now: datetime) -> A
 
 
 def sign(issuing: Authority, request: str, terms: Terms, now: datetime) -> str:
-    """Return a certificate for the key in a signing request (PEM), then the issuing authority's certificate.
+    """Sign the key in a request. Return the new certificate followed by the issuing authority's, as PEM.
 
     Only the key is taken from the request. The content comes from the terms. Raises ClusterError if the request is
     invalid, or not signed by its own key.
@@ -183,8 +183,7 @@ def why_renew(chain: str, public: str, issuing: Authority, terms: Terms, now: da
 def why_expiring(contents: Contents, wanted_end: datetime, issuing: Authority, terms: Terms, now: datetime) -> str:
     """Return why the dates of a certificate require a renewal, or "" if they do not.
 
-    A certificate in the last third of its life is kept if a new one would not last longer, because the issuing
-    authority expires first.
+    A certificate that expires together with its authority is not renewed early: a new one would not last longer.
     """
     if abs(contents.ends - wanted_end) > SECOND:
         return "its lifetime changed"

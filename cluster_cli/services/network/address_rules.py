@@ -44,7 +44,7 @@ def subnet_problems(
         what = f"{subnet} has the wrong size for a {'lab' if topology.is_lab else 'cluster'}"
         yield Problem(at, what, f"use a prefix from /{widest} to /{narrowest}, such as /24")
     elif is_unusable(subnet.network_address):
-        yield Problem(at, f"{subnet} is not a network for hosts", "such as 10.0.0.0/24")
+        yield Problem(at, f"{subnet} is not a network for hosts", "use a network such as 10.0.0.0/24")
     elif topology.is_lab and placed < wanted:
         yield Problem(at, f"{subnet} has no room for {wanted} nodes", "use a wider prefix")
 
@@ -59,7 +59,7 @@ def is_unusable(address: IPv4Address) -> bool:
 def free_range(topology: Topology, subnet: IPNetwork) -> str:
     """Return a hint with the valid addresses of a subnet."""
     if subnet.prefixlen > 29:
-        return f"choose another one of {subnet}"
+        return f"choose another address in {subnet}"
     return f"choose one from {subnet[2 if topology.is_lab else 1]} to {subnet[-2]}"
 
 
@@ -91,9 +91,7 @@ def virtual_ips_are_inside(topology: Topology) -> Iterator[Problem]:
             what = f"the virtual IP {vip.address} is not a usable address of {subnet}"
             yield Problem(at, what, free_range(topology, subnet))
         elif network and topology.is_lab and vip.address == network.subnet[1]:
-            yield Problem(
-                at, f"{vip.address} is the lab's gateway", free_range(topology, subnet or network.subnet)
-            )
+            yield Problem(at, f"{vip.address} is the lab's gateway", free_range(topology, network.subnet))
 
 
 def virtual_ips_have_a_network(topology: Topology) -> Iterator[Problem]:
@@ -123,20 +121,19 @@ def ipv6_addresses_are_valid(topology: Topology) -> Iterator[Problem]:
         for key, interface in topology.nodes[name].interfaces.items():
             if interface.network == clients:
                 what = "the cluster configures only IPv4 on interfaces, so this one would lose its IPv6 address"
-                yield Problem(
-                    ("nodes", name, "interfaces", key), what, "configure it yourself, and remove it here"
-                )
+                hint = "configure the interface yourself, and remove it from `interfaces`"
+                yield Problem(("nodes", name, "interfaces", key), what, hint)
 
 
 def addresses_are_unique(topology: Topology) -> Iterator[Problem]:
     """Report addresses that are used twice."""
     owner: dict[IPAddress, str] = {}
-    written = [
+    main = [
         (("nodes", name, "address"), node.address, f"the address of node {name}")
         for name, node in topology.nodes.items()
         if node.address
     ]
-    separate = [
+    per_network = [
         (("nodes", name, "addresses", network), address, f"the {network} address of node {name}")
         for network, _ in networks(topology)
         for name, node in topology.nodes.items()
@@ -149,7 +146,7 @@ def addresses_are_unique(topology: Topology) -> Iterator[Problem]:
     virtual = [
         ((*path, "address"), vip.address, f"a virtual IP of {name}") for path, name, vip in virtual_ips(topology)
     ]
-    for path, address, description in [*written, *separate, *ipv6, *virtual]:
+    for path, address, description in [*main, *per_network, *ipv6, *virtual]:
         if address in owner:
             yield Problem(path, f"{address} is already {owner[address]}", "use another address")
         owner.setdefault(address, description)
@@ -163,7 +160,7 @@ def router_ids_are_unique(topology: Topology) -> Iterator[Problem]:
         at = (*path, "router_id") if vip.router_id else path
         network = vrrp_network(topology, vip)
         key = network.name if network else "", number
-        if key in owner:
+        if number and key in owner:
             what = f"virtual router ID {number} is already used by {owner[key]}"
             yield Problem(at, what, "set another `router_id` (1 to 255), unique in the network")
         elif number == 0:

@@ -34,9 +34,9 @@ class MariaDB(Engine):
     def position_files(self, position: Mapping[str, Any]) -> dict[str, str]:
         """See the base class.
 
-        A server without binary logs reads its GTID history from binlog.state (do_binlog_recovery in sql/log.cc).
-        There, the last GTID of each domain is the server's position in that domain. A Galera node reads its
-        position in the group from grastate.dat.
+        If its binary logs are missing, the server reads its GTID history from binlog.state (do_binlog_recovery in
+        sql/log.cc). It takes the last GTID of each domain as its position. A Galera node reads its position in
+        the group from grastate.dat.
         """
         files = (
             {"binlog.state": "".join(f"{each}\n" for each in position["history"])} if position["history"] else {}
@@ -62,11 +62,11 @@ class MariaDB(Engine):
         if self.last_sequence(domain) < sequence:
             self.sql(next_group_transaction(sequence) if galera else self.next_transaction(sequence, domain))
         if (last := self.last_sequence(domain)) < sequence:
-            raise RefusedError(f"the GTIDs of the server continue after {last}, not after {sequence}")
+            raise RefusedError(f"the server's last GTID has the number {last}, but needs at least {sequence}")
         return {"position": self.sql("SELECT @@gtid_binlog_pos")}
 
     def allow_bootstrap(self) -> None:
-        """Allow Galera to bootstrap the new group here, even if this node already joined it in an earlier run."""
+        """Allow Galera to bootstrap here, even if an interrupted run left the state of a group on this node."""
         with suppress(FileNotFoundError):
             os.unlink(os.path.join(self.data, "gvwstate.dat"))
         path = os.path.join(self.data, "grastate.dat")

@@ -25,7 +25,7 @@ __backup_settings: /etc/cluster/backup.json
 __backup_key: /etc/cluster/backup.key
 __backup_s3_access: /etc/cluster/backup-s3.ini
 __backup_s3_authority: /etc/cluster/backup-s3.pem
-# The repository, unless it is in a bucket, and the directory for restores.
+# The directory for restores, and that of the repository if it is not in a bucket.
 __backup_folders: "{{ ([] if backup_s3 else [backup_store]) + [__backup_home] }}"
 __backup_program: /usr/local/lib/cluster/backup
 __backup_units: /etc/systemd/system

@@ -1,4 +1,4 @@
-# Dashboards on a node that watches and on one that does not, from a repository of one's own.
+# Grafana on a monitoring node and on a web node, installed from a custom repository.
 name: shop
 network: {subnet: 192.0.2.0/24}
 networks: {management: {subnet: 198.51.100.0/24}}

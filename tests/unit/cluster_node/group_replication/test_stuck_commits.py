@@ -1,4 +1,4 @@
-"""Commits are stuck if the same one keeps waiting."""
+"""A server counts as stuck if a single commit waits too long."""
 
 from cluster_node.group_replication.stuck_commits import StuckCommits
 

@@ -10,7 +10,7 @@ from cluster_node.sites.decisions import last_agreement
 from cluster_node.sites.delay import Delay
 from cluster_node.sites.extra_writes import Summary, without_histories
 from cluster_node.sites.record import Record
-from cluster_node.sites.state import History, NodeState, Receiver, is_same_line, last_common
+from cluster_node.sites.state import History, NodeState, Receiver, last_common, shares_history
 
 
 def node(history, sequence, **ancestors):
@@ -31,7 +31,7 @@ def node(history, sequence, **ancestors):
     ids=["behind", "at the fork", "past the fork", "two histories behind", "reopened alone", "unrelated"],
 )
 def test_histories_show_where_two_sites_diverged(own, source, same_line, common):
-    assert (is_same_line(own, source), last_common(own, source)) == (same_line, common)
+    assert (shares_history(own, source), last_common(own, source)) == (same_line, common)
 
 
 def test_unknown_keys_of_a_newer_release_are_ignored_in_a_state():

@@ -1,4 +1,4 @@
-"""New pages and renewed certificates are detected wherever they are."""
+"""Changes to web sites and certificates are detected, even behind links or outside the cluster's directory."""
 
 import os
 from collections.abc import Callable
@@ -75,7 +75,7 @@ def test_a_certificate_can_be_a_link(tmp_path: Path) -> None:
 
 
 def test_too_many_files_count_as_changed(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(given_files, "MOST", 2)
+    monkeypatch.setattr(given_files, "MAX_FILES", 2)
     write(tmp_path / "one", "")
     assert given_files.fingerprint(tmp_path) == given_files.fingerprint(tmp_path)
     write(tmp_path / "two", "")

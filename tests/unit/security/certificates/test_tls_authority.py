@@ -59,7 +59,7 @@ def test_a_renewal_keeps_the_root(authority: TlsAuthority) -> None:
 
 
 def test_the_authority_issues_while_the_root_key_is_offline(authority: TlsAuthority, root_file: Path) -> None:
-    """The issuing authority cannot be renewed then, so it stays in use in the last third of its lifetime."""
+    """The issuing authority is normally renewed after two thirds of its lifetime. That needs the root key."""
     assert authority.secrets.names() == [TLS_ISSUING]
     assert authority.root_key_is_offline()
     assert authority.issuing().key
@@ -70,7 +70,7 @@ def test_the_authority_issues_while_the_root_key_is_offline(authority: TlsAuthor
 
 @pytest.mark.usefixtures("root_file")
 def test_an_offline_root_key_cannot_be_taken_offline_again(authority: TlsAuthority) -> None:
-    """The error is not the one for a renewal that needs the key."""
+    """The error does not mention a renewal."""
     with pytest.raises(ClusterError, match="already offline") as raised:
         authority.root()
     assert "renew" not in str(raised.value)
