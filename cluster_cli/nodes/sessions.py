@@ -18,7 +18,7 @@ from types import ModuleType
 from cluster_cli.contract.host import Host
 from cluster_cli.nodes import interpreter, ssh
 
-NEW_PROCESS = "exec nice python3 -I -"
+NEW_PROCESS, URGENT_PROCESS = "exec nice python3 -I -", "exec python3 -I -"
 INTERPRETER = f"exec python3 -I -c {ssh.quoted(Path(interpreter.__file__).read_text())}"
 END_SECONDS = 2
 
@@ -122,11 +122,14 @@ def begin(host: Host, command: str, program: str, *, timeout: float, options: It
     return ssh.Answer(host.name, answer.rc, session.before + answer.out, answer.err)
 
 
-def run(host: Host, program: str, *, timeout: float = 20, options: Iterable[str] = ()) -> ssh.Answer:
+def run(
+    host: Host, program: str, *, timeout: float = 20, options: Iterable[str] = (), urgent: bool = False
+) -> ssh.Answer:
     """Run a Python program on a node, in its session if there is one.
 
     Args:
         options: The SSH options to use if a new connection is needed.
+        urgent: Whether a new process gets the normal priority. Otherwise it yields to the node's services.
     """
     if _to_reopen.pop(key_of(host), None):
         return begin(host, ssh.as_root(host, INTERPRETER), program, timeout=timeout, options=options)
@@ -141,7 +144,9 @@ def run(host: Host, program: str, *, timeout: float = 20, options: Iterable[str]
         if answer is None or session.late:
             close([host])
         return answer or ssh.Answer(host.name, 255, "", "the connection was lost")
-    return ssh.run(host, NEW_PROCESS, stdin=program, timeout=timeout, options=options)
+    return ssh.run(
+        host, URGENT_PROCESS if urgent else NEW_PROCESS, stdin=program, timeout=timeout, options=options
+    )
 
 
 @contextmanager

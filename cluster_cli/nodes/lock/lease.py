@@ -57,7 +57,7 @@ class Lease:
         text, options = self.request(action, **more), (f"ConnectTimeout={connect_seconds}",)
         limit = REPLY_SECONDS + more.get("seconds", 0) * (action == "end")
         answers = ssh.on_all(
-            hosts, lambda host: reply_in(sessions.run(host, text, timeout=limit, options=options).out)
+            hosts, lambda host: reply_in(sessions.run(host, text, timeout=limit, options=options, urgent=True).out)
         )
         return {name: reply for name, reply in answers.items() if reply}
 
@@ -85,8 +85,10 @@ class Lease:
         write(self.file, str(self.until))
 
     def keep(self) -> None:
-        """Renew the lock until it is released or lost."""
-        while not self.stop.wait(RENEWAL_SECONDS) and not self.lost:
+        """Renew the lock until it is released or lost. The wait for a slow node counts as part of the pause."""
+        began = now()
+        while not self.stop.wait(began + RENEWAL_SECONDS - now()) and not self.lost:
+            began = now()
             self.renew()
 
     def renew(self) -> None:

@@ -157,3 +157,15 @@ def test_a_run_without_its_lock_stops(machine: Callable[[str], Lease], tmp_path:
     assert (tmp_path / "node.json").exists()
     second.release()
     assert not (tmp_path / "node.json").exists()
+
+
+def test_a_renewal_does_not_yield_to_the_work_of_a_busy_node(
+    machine: Callable[[str], Lease], monkeypatch: pytest.MonkeyPatch
+) -> None:
+    run, commands = machine("a"), []
+    take(run)
+    monkeypatch.setattr(
+        ssh, "run", lambda host, words, **_: commands.append(words) or Answer(host.name, 0, "", "")
+    )
+    run.renew()
+    assert commands == ["exec python3 -I -"]
