@@ -20,6 +20,15 @@ grep -o 'ok [0-9a-f]*' /etc/haproxy/haproxy.cfg
 # With these results, the health check reached the node, so the fault is in the application (haproxy's management
 # guide, section 9.1, check_status).
 APPLICATION_FAULTS = ("L4CON", "L6RSP", "L7RSP", "L7STS", "L7TOUT")
+# Verification itself can delay the health checks of a busy node. So this command waits briefly while a server is
+# down after a slow answer, or is on its way up.
+SERVERS = r"""for attempt in 1 2 3 4 5 6 7 8; do
+  rows=$(echo 'show stat' | socat - /run/haproxy/admin.sock)
+  printf '%s\n' "$rows" | grep -Eq ',DOWN[^,]*,.*,(\* )?L7(TOUT|OK),' || break
+  sleep 1
+done
+printf '%s\n' "$rows"
+"""
 
 COLLECT = {
     "sandbox": sandbox.ask("haproxy"),
@@ -27,7 +36,7 @@ COLLECT = {
     "config": "haproxy -c -q -f /etc/haproxy/haproxy.cfg",
     "health": f"bash -c {shlex.quote(HEALTH)}",
     "admin sockets": "stat --format='%a %n' /run/haproxy/admin.sock /run/haproxy-master.sock",
-    "servers": "echo 'show stat' | socat - /run/haproxy/admin.sock",
+    "servers": SERVERS,
 }
 
 ASK = {"statistics": partial(frontends.statistics, engine="haproxy", path="/metrics")}
