@@ -259,8 +259,9 @@ def recovered(database: Database, lost: str) -> None:
         database.insist(*words)
 
 
+@only_in_drills
 def test_galera_restarts_after_its_nodes_failed_one_after_another(galera: Database) -> None:
-    """The first node missed the last change of members, which Galera alone does not overcome. Takes 30 seconds."""
+    """The first node missed the last change of members, so Galera alone would wait for an operator."""
 
     def fault(ledger: Ledger) -> None:
         first = galera.writer()
