@@ -85,7 +85,7 @@ class Lease:
         write(self.file, str(self.until))
 
     def keep(self) -> None:
-        """Renew the lock until it is released or lost. The wait for a slow node counts as part of the pause."""
+        """Renew the lock until it is released or lost. The interval counts from the start of each renewal."""
         began = now()
         while not self.stop.wait(began + RENEWAL_SECONDS - now()) and not self.lost:
             began = now()

@@ -44,15 +44,15 @@ def left_behind(name: str, left: Mapping[str, str]) -> ClusterError:
         f"database {name} would start empty, because none of its nodes has data",
         where=f"databases.{name}.nodes in the topology",
         why=f"its data was last seen on {phrase(machines)}",
-        hint="nothing was changed. Add these machines to `nodes` again, until the new nodes have the "
-        f"data. To begin empty instead, for example to restore a backup, run `cluster up --start-empty {name}`",
+        hint="nothing was changed. Add these machines back to `nodes`, and keep them until the new nodes have "
+        f"the data. To start empty, for example to restore a backup, run `cluster up --start-empty {name}`",
     )
 
 
 def remember(workspace: Workspace, nodes: Collection[str]) -> None:
     """Record that these nodes hold the data of their databases. Labs need no record: their nodes can be asked.
 
-    The other nodes of a database stay in the record, because they may only be unreachable.
+    A database's other nodes stay in the record, because an unreachable node still has its data.
     """
     if workspace.topology.is_lab:
         return

@@ -21,7 +21,7 @@ grep -o 'ok [0-9a-f]*' /etc/haproxy/haproxy.cfg
 # guide, section 9.1, check_status).
 APPLICATION_FAULTS = ("L4CON", "L6RSP", "L7RSP", "L7STS", "L7TOUT")
 # Verification itself can delay the health checks of a busy node. So this command waits briefly while a server is
-# down after a slow answer, or is on its way up.
+# down after a slow answer, or has just passed a check again.
 SERVERS = r"""for attempt in 1 2 3 4 5 6 7 8; do
   rows=$(echo 'show stat' | socat - /run/haproxy/admin.sock)
   printf '%s\n' "$rows" | grep -Eq ',DOWN[^,]*,.*,(\* )?L7(TOUT|OK),' || break
