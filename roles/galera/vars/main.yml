@@ -39,6 +39,8 @@ __galera_in_use: >-
 
 __galera_commits: SHOW STATUS LIKE 'wsrep_local_commits'
 
+# After peer_timeout, members relay messages around a stalled link. After suspect_timeout, they split the group, so
+# it must be the longer one. The role `garbd` has the same timeouts.
 __galera_provider_options:
   - gmcast.listen_addr=ssl://{{ galera_address }}:4567
   - ist.recv_addr={{ galera_address }}:4568
@@ -48,8 +50,10 @@ __galera_provider_options:
   - socket.ssl_ca={{ galera_authority }}
   - evs.keepalive_period=PT0.5S
   - evs.inactive_check_period=PT0.5S
-  - evs.suspect_timeout=PT2S
-  - evs.inactive_timeout=PT4S
+  - evs.join_retrans_period=PT0.25S
+  - gmcast.peer_timeout=PT2S
+  - evs.suspect_timeout=PT3S
+  - evs.inactive_timeout=PT5S
   - evs.install_timeout=PT4S
 
 # Patterns of files in the data directory that a node keeps when it receives a copy (cpat of wsrep_sst_mariabackup).

@@ -9,8 +9,10 @@ __garbd_options:
   - socket.ssl_ca={{ garbd_authority }}
   - evs.keepalive_period=PT0.5S
   - evs.inactive_check_period=PT0.5S
-  - evs.suspect_timeout=PT2S
-  - evs.inactive_timeout=PT4S
+  - evs.join_retrans_period=PT0.25S
+  - gmcast.peer_timeout=PT2S
+  - evs.suspect_timeout=PT3S
+  - evs.inactive_timeout=PT5S
   - evs.install_timeout=PT4S
 
 # Succeeds if the arbiter runs and is connected to a member of the group.
