@@ -28,7 +28,11 @@
   cluster.core.service_config:
     service: mariadb
     config: ["{{ galera_certificate }}"]
-    restart_config: ["{{ __galera_config_file }}", "{{ __galera_pending_file }}", /etc/systemd/system/mariadb.service.d]
+    restart_config:
+      - "{{ __galera_config_file }}"
+      - "{{ __galera_pending_file }}"
+      - /etc/systemd/system/mariadb.service.d
+      - /etc/systemd/system/cluster-galera-reform.service
     healthy: "{{ __galera_healthy }}"
     timeout: 600
     roll_back: false # no rollback is needed, because cluster.core.settings_trial has tried the new settings
