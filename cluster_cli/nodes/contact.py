@@ -17,6 +17,8 @@ from cluster_cli.render.workspace import Workspace
 
 Verdict = Literal["ok", "unreachable", "key-changed", "key-unknown", "denied", "no-sudo", "no-python"]
 QUESTION = "echo cluster-contact; command -v python3 >/dev/null || echo no-python; {sudo} || echo no-sudo"
+LOGIN_SECONDS = 15
+BUSY_SECONDS = 90  # for a node that accepted the login: its programs have a low priority, and it may be overloaded
 
 NOTES = "cluster-history"  # the tag of records in a node's journal
 LEAVE_NOTE = f"logger -t {NOTES} -p authpriv.notice -- {{note}} || true"
@@ -117,7 +119,9 @@ def contact_one(workspace: Workspace, host: Host, note: str, program: str) -> Co
     work = f"{LEAVE_NOTE.format(note=ssh.quoted(note))}; {sessions.INTERPRETER}"
     word = f"sh -c {ssh.quoted(work)}"
     sudo = f"sudo -n {word} 2>/dev/null" if host.vars["ansible_become"] else word
-    answer = sessions.begin(host, QUESTION.format(sudo=sudo), program, options=options, timeout=15)
+    answer = sessions.begin(
+        host, QUESTION.format(sudo=sudo), program, options=options, timeout=LOGIN_SECONDS, after_login=BUSY_SECONDS
+    )
     pinned = fingerprints(known_hosts, host)
     offered = re.search(r"SHA256:[A-Za-z0-9+/]+", answer.err)
     return Contact(
@@ -150,7 +154,7 @@ def offered_key(host: Host) -> str:
     with tempfile.TemporaryDirectory() as folder:
         unsure = Path(folder) / "known_hosts"
         options = (f"UserKnownHostsFile={unsure}", "StrictHostKeyChecking=accept-new", "ControlPath=none")
-        ssh.run(host, "true", sudo=False, options=options, timeout=15)
+        ssh.run(host, "true", sudo=False, options=options, timeout=LOGIN_SECONDS)
         rows = unsure.read_text().split("\n") if unsure.exists() else []
     return " ".join(rows[0].split()[1:3]) if rows else ""
 

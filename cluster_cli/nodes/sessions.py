@@ -42,8 +42,12 @@ class Session:
             errors="replace",
         )
 
-    def run(self, program: str, timeout: float) -> ssh.Answer | None:
-        """Run a program. Return None if the connection ended."""
+    def run(self, program: str, timeout: float, after_login: float = 0) -> ssh.Answer | None:
+        """Run a program. Return None if the connection ended.
+
+        Args:
+            after_login: If given, the time limit that begins with the first line of output. It replaces `timeout`.
+        """
         assert self.process.stdin
         assert self.process.stdout
         limit = Timer(timeout, self.stop)
@@ -54,6 +58,10 @@ class Session:
             for line in self.process.stdout:
                 if line.startswith(interpreter.MARK):
                     return ssh.Answer(self.node, *json.loads(line.removeprefix(interpreter.MARK)))
+                if after_login and not self.before:
+                    limit.cancel()
+                    timeout, limit = after_login, Timer(after_login, self.stop)
+                    limit.start()
                 self.before += line
         except BrokenPipeError:
             pass  # the command ended; its output is read by `end`
@@ -103,7 +111,9 @@ def key_of(host: Host) -> tuple[str, str]:
     return str(host.vars.get("ansible_control_path_dir")), host.name
 
 
-def begin(host: Host, command: str, program: str, *, timeout: float, options: Iterable[str] = ()) -> ssh.Answer:
+def begin(
+    host: Host, command: str, program: str, *, timeout: float, after_login: float = 0, options: Iterable[str] = ()
+) -> ssh.Answer:
     """Open a session, and run its first program.
 
     Return the output of the command and the program. If the command ended before the program answered, return
@@ -111,10 +121,11 @@ def begin(host: Host, command: str, program: str, *, timeout: float, options: It
 
     Args:
         command: A shell command whose last step is to start INTERPRETER.
+        after_login: See `Session.run`.
     """
     close([host])
     session = Session(host, command, options)
-    answer = session.run(program, timeout)
+    answer = session.run(program, timeout, after_login)
     if answer is None or session.late:
         ended = session.end()
         return answer or ended

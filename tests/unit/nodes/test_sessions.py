@@ -60,3 +60,10 @@ def test_a_suspended_session_is_opened_again_by_the_next_program(monkeypatch: py
         pass
     sessions.close([NODE])
     assert sessions.run(NODE, PID).out == "a new process"
+
+
+def test_a_node_that_accepted_the_login_gets_more_time() -> None:
+    slow = "import time\ntime.sleep(1.5)"
+    assert sessions.begin(NODE, f"echo hello; {sessions.INTERPRETER}", slow, timeout=1, after_login=30).rc == 0
+    silent = sessions.begin(NODE, sessions.INTERPRETER, slow, timeout=0.2, after_login=30)
+    assert (silent.rc, silent.err) == (124, "no answer within 0.2 s")
