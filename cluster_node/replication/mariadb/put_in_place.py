@@ -5,6 +5,7 @@ and the incoming copy, each in its own folder. The server and mariabackup skip t
 (`ignore_db_dirs`); they would treat any other subdirectory as a schema.
 """
 
+import glob
 import os
 import pwd
 import shutil
@@ -50,15 +51,15 @@ def exchange(disposable: bool, owner: pwd.struct_passwd) -> str:
     """Replace the data inside a mount point. Return the directory with the previous data; "" if it is deleted.
 
     No server starts without the directory `mysql`. That directory is moved out first and moved in last, so an
-    interruption never leaves a data directory that looks complete. After an interruption, the previous data is in
-    a directory with the suffix ".part".
+    interruption never leaves a data directory that looks complete. The directory for the previous data has the
+    suffix ".part" until it is complete.
     """
-    parts = [name for name in os.listdir(paths.aside()) if name.endswith(".part")]
-    kept = os.path.join(paths.aside(), f"before-{time.strftime('%Y%m%dT%H%M%S')}")
-    os.mkdir(f"{kept}.part", mode=0o700)
-    move(paths.DATA, f"{kept}.part", order=lambda name: name != "mysql")
-    for part in [*parts, f"{os.path.basename(kept)}.part"]:
-        os.rename(os.path.join(paths.aside(), part), os.path.join(paths.aside(), part.removesuffix(".part")))
+    parts = sorted(glob.glob(os.path.join(paths.aside(), "*.part")))
+    target = folder_for_previous_data(parts)
+    kept = target.removesuffix(".part")
+    move(paths.DATA, target, order=lambda name: name != "mysql")
+    for part in {*parts, target}:
+        os.rename(part, part.removesuffix(".part"))
     move(incoming(), paths.DATA, order=lambda name: name == "mysql")
     os.chown(paths.DATA, owner.pw_uid, owner.pw_gid)
     os.rmdir(incoming())
@@ -66,6 +67,18 @@ def exchange(disposable: bool, owner: pwd.struct_passwd) -> str:
         shutil.rmtree(kept)
         return ""
     return kept
+
+
+def folder_for_previous_data(parts: list[str]) -> str:
+    """Return the directory that an interrupted run has partly filled, or create a new one.
+
+    A partly filled directory is not used if one of its files would be overwritten.
+    """
+    if parts and set(os.listdir(parts[-1])).isdisjoint(os.listdir(paths.DATA)):
+        return parts[-1]
+    folder = os.path.join(paths.aside(), f"before-{time.strftime('%Y%m%dT%H%M%S')}.part")
+    os.mkdir(folder, mode=0o700)
+    return folder
 
 
 def move(source: str, target: str, order: Callable[[str], bool]) -> None:

@@ -103,7 +103,16 @@ def test_the_next_attempt_keeps_previous_data(data: Path, monkeypatch: pytest.Mo
     disposable = not (data / "mysql").is_dir() or (data / "cluster-copy.json").exists()
     put_in_place.exchange(disposable, OWNER)
     assert has_exactly(data, NEW)
-    assert sorted(contents(data, "only_here.ibd") + contents(data, "ibdata1")).count("old") == 2
+    [table] = data.rglob("only_here.ibd")
+    assert has_exactly(table.parents[1].rename(data.parent / f"kept-{steps}"), OLD)
+
+
+def test_the_next_attempt_overwrites_no_file_of_the_first(data: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    interrupt(3, monkeypatch)
+    write(data, {"ibdata1": "created since"})
+    monkeypatch.setattr(put_in_place.time, "strftime", lambda _: "later")
+    put_in_place.exchange(disposable=True, owner=OWNER)
+    assert sorted(contents(data, "ibdata1")) == ["created since", "new", "old"]
 
 
 def test_the_size_excludes_replaced_data(data: Path) -> None:
