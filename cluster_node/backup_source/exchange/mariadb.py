@@ -71,10 +71,10 @@ class MariaDB(Engine):
             os.unlink(os.path.join(self.data, "gvwstate.dat"))
         path = os.path.join(self.data, "grastate.dat")
         if os.path.exists(path):
-            with open(path, encoding="utf-8") as file:
+            with open(path, "r+", encoding="utf-8") as file:  # not truncated, so a crash cannot leave it empty
                 text = file.read()
-            with open(path, "w", encoding="utf-8") as file:
-                file.write(re.sub(r"safe_to_bootstrap: *\d", "safe_to_bootstrap: 1", text))
+                file.seek(0)
+                file.write(re.sub(r"(safe_to_bootstrap: *)\d", r"\g<1>1", text))
 
     def next_transaction(self, sequence: int, domain: int) -> str:
         """Return statements that make the server continue its GTIDs after `sequence`."""

@@ -9,6 +9,8 @@ import time
 DATA = "/var/lib/mysql"
 ASIDE = "cluster-aside"  # directory for old data if the data directory is a mount point
 NOT_MOVED = {ASIDE, "lost+found"}
+# Without these entries, a node does not treat its data as complete. They are moved out first, and moved back last.
+MARKERS = {"mysql", "grastate.dat"}
 
 
 def data_megabytes():
@@ -46,7 +48,7 @@ def set_aside():
         return kept
     kept = os.path.join(data, ASIDE, f"before-{now}")
     os.makedirs(kept, mode=0o700)
-    move_content(data, kept)
+    move_content(data, kept, order=lambda name: name not in MARKERS)
     return kept
 
 
@@ -60,11 +62,11 @@ def restore_data(kept):
     for name in set(os.listdir(data)) - NOT_MOVED:
         path = os.path.join(data, name)
         shutil.rmtree(path) if os.path.isdir(path) and not os.path.islink(path) else os.unlink(path)
-    move_content(kept, data)
+    move_content(kept, data, order=lambda name: name in MARKERS)
     os.rmdir(kept)
 
 
-def move_content(source, target):
-    """Move all data to another directory on the same file system."""
-    for name in set(os.listdir(source)) - NOT_MOVED:
+def move_content(source, target, order):
+    """Move all data to another directory on the same file system. `order` is the sort key for the names."""
+    for name in sorted(set(os.listdir(source)) - NOT_MOVED, key=order):
         os.rename(os.path.join(source, name), os.path.join(target, name))

@@ -164,10 +164,10 @@ class Node:
         if os.path.exists(VIEW):
             os.unlink(VIEW)
         if os.path.exists(STATE):
-            with open(STATE, encoding="utf-8") as handle:
+            with open(STATE, "r+", encoding="utf-8") as handle:  # not truncated, so a crash cannot leave it empty
                 text = handle.read()
-            with open(STATE, "w", encoding="utf-8") as handle:
-                handle.write(re.sub(r"safe_to_bootstrap: *\d", "safe_to_bootstrap: 1", text))
+                handle.seek(0)
+                handle.write(re.sub(r"(safe_to_bootstrap: *)\d", r"\g<1>1", text))
 
     def create_data_directory(self, filled):
         """Create the data directory if it does not exist. With `filled`, also create the system tables."""
