@@ -193,7 +193,7 @@ def test_the_standby_still_has_deleted_data(shop: Shop) -> None:
     assert shop.up() == 0
     shop.sql("rep1", "DROP TABLE stock.items")
     shop.run("db", "hold", STANDBY, "orders")
-    assert "applies nothing until `cluster db release late1 orders`" in " ".join(shop.stack.status()["problems"])
+    assert "applies no changes (cluster db release late1 orders)" in " ".join(shop.stack.status()["problems"])
     shop.stack.on(STANDBY, "systemctl restart mariadb@orders", 120)
     wait_for(
         "the standby to receive binary logs after its restart",

@@ -12,6 +12,7 @@ from cluster_node.mysql import positions
 
 PROGRAM = "python3 /usr/local/lib/cluster/replication"  # roles/replication installs it
 QUESTION = f"{PROGRAM} look"
+NO_ANSWER = "it does not answer"
 
 
 def member(outcome: Outcome | None) -> dict[str, Any]:
@@ -25,7 +26,7 @@ def reported_state(outcome: Outcome | None) -> NodeState:
     if outcome and outcome.rc == 0:
         with suppress(ValueError, TypeError):
             return read(outcome.stdout)
-    return NodeState(why="it does not answer")
+    return NodeState(why=NO_ANSWER)
 
 
 def state_of(row: Mapping[str, Any]) -> NodeState:
@@ -130,17 +131,17 @@ def problems(database: Database, row: Mapping[str, Any]) -> Iterator[tuple[str, 
             f"{address} is not a node of the database, but acknowledges its writes (cluster up --only database)",
         )
     for name, each in row["nodes"].items():
-        if each["state"] is None:
+        if each["why"] == NO_ANSWER:
+            yield name, "does not answer, so its server may or may not be running"
+        elif each["state"] is None:
             yield name, f"its server does not run ({each['why'] or 'no reason given'})"
         elif each["held"]:
-            yield name, f"applies nothing until `cluster db release {name}`"
+            yield name, f"is on hold and applies no changes (cluster db release {name})"
         elif name not in (*row["writers"], row["primary"]) and not row["replicas"].get(name, {}).get("running"):
             yield name, f"does not follow {row['primary'] or 'a primary'} ({reason_of(each)})"
         elif name in row["replicas"] and each["delay"] != (wanted := database.delay(name)):
-            now, wish = (
-                f"delayed by {span(delay)}" if delay else "not delayed" for delay in (each["delay"], wanted)
-            )
-            yield name, f"is {now}, but should be {wish} (cluster up --only database)"
+            now, wish = (f"a delay of {span(delay)}" if delay else "no delay" for delay in (each["delay"], wanted))
+            yield name, f"has {now}, but should have {wish} (cluster up --only database)"
 
 
 def next_command(name: str, row: Mapping[str, Any], node: str) -> str:

@@ -58,7 +58,7 @@ def problems(name: str, database: Database, standby: Mapping[str, Mapping[str, A
         if row["state"] is None:
             yield node, f"its standby does not run ({row['why'] or 'no reason given'})"
         elif row["held"]:
-            yield node, f"its standby applies nothing until `cluster db release {node} {name}`"
+            yield node, f"its standby is on hold and applies no changes (cluster db release {node} {name})"
         elif row["state"] == "cut off":
             yield node, f"its standby does not follow ({row['why'] or 'its source does not answer'})"
         elif row["delay_seconds"] != wanted:

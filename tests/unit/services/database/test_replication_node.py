@@ -54,7 +54,7 @@ def test_writes_without_a_replica_are_reported_as_waiting() -> None:
     texts = dict(state.problems(MAIN, found))
     assert "writes wait" in texts[""]
     assert "1236" in texts["db3"]
-    assert "does not run" in texts["db2"]
+    assert texts["db2"] == "does not answer, so its server may or may not be running"
 
 
 def test_a_primary_that_does_not_wait_for_replicas_is_reported() -> None:
@@ -85,7 +85,7 @@ def test_each_role_of_a_node_has_a_name() -> None:
     assert {word: state.role_of(node) for word, node in words.items()} == {word: word for word in words}
 
 
-def test_evidence_includes_received_transactions() -> None:
+def test_the_summary_of_a_node_includes_received_transactions() -> None:
     assert shown("db2", NodeState(**REPLICA)) == "db2 follows db1, is at 7-1-8, received up to 7-1-9"
     assert shown("db1", NodeState(**PRIMARY)) == "db1 takes writes, is at 7-1-9"
     assert shown("db3", None) == "db3 did not answer"
@@ -110,15 +110,17 @@ def test_a_replica_with_its_configured_delay_is_no_problem() -> None:
 def test_a_wrong_delay_is_reported() -> None:
     found = described(output(**PRIMARY), output(**REPLICA | {"delay": 5400}), output(**REPLICA))
     texts = dict(state.problems(LATE, found))
-    assert "is delayed by 90m, but should be not delayed" in texts["db2"]
-    assert "is not delayed, but should be delayed by 1h" in texts["db3"]
+    assert "has a delay of 90m, but should have no delay" in texts["db2"]
+    assert "has no delay, but should have a delay of 1h" in texts["db3"]
 
 
 def test_a_held_replica_is_reported_with_the_command_to_release_it() -> None:
     held = REPLICA | {"delay": 3600, "held": True, "sql": "No"}
     found = described(output(**PRIMARY), output(**REPLICA), output(**held))
     assert found["nodes"]["db3"]["state"] == "held"
-    assert dict(state.problems(LATE, found)) == {"db3": "applies nothing until `cluster db release db3`"}
+    assert dict(state.problems(LATE, found)) == {
+        "db3": "is on hold and applies no changes (cluster db release db3)"
+    }
 
 
 def test_a_replica_that_just_died_does_not_acknowledge() -> None:

@@ -22,7 +22,7 @@ SAID = {"running": True, "held": False, "io": "Yes", "sql": "Yes", "follows": "d
         ({"running": False, "why": "gone"}, "its standby does not run (gone)", "late1 DOWN"),
         (
             SAID | {"held": True, "sql": "No"},
-            "applies nothing until `cluster db release late1 main`",
+            "applies no changes (cluster db release late1 main)",
             "late1 held",
         ),
         (SAID | {"io": "No", "why": "1236"}, "its standby does not follow (1236)", "late1 cut off"),
