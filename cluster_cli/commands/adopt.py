@@ -47,7 +47,7 @@ def command(
     ssh://user@host:port. Nothing is changed on the machines.
 
     The command lists each line of their configuration files that has no equivalent in
-    the topology. Comments in the topology name the line from which each value comes.
+    the topology. Each value has a comment that shows the line it came from.
 
     \b
     cluster adopt -C office admin@10.0.0.11 admin@10.0.0.12

@@ -61,9 +61,9 @@ def command(
 ) -> None:
     """Measure TARGET under load: throughput, latency, and failed requests. Without TARGET, list the targets.
 
-    TARGET is a frontend of a load balancer, a web server or a database. The load continues
-    while the load balancer is reloaded, and while a server is drained (taken out of rotation)
-    and put back. The result also shows how requests are distributed over the servers. The
+    TARGET is a database, a web server, or a load balancer's frontend. During the test, the
+    command reloads the load balancer, takes one server out of rotation (drains it), and puts
+    it back. The result also shows how requests are distributed over the servers. The
     command needs wrk for frontends, and sysbench for databases. The exit code is 1 if more
     requests fail than `slo.failed_requests` in the topology permits.
 

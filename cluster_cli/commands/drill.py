@@ -44,7 +44,7 @@ USUAL, LONGEST = 15, 45  # duration of a fault in seconds; it ends within a minu
     metavar="NODE",
     shell_complete=node_names,
     help="Inject the faults on this node, such as a replica, and skip drills that cannot run there. "
-    "Default: the node that serves the clients.",
+    "Default: the service's active node, such as the primary.",
 )
 @click.option(
     "--clients-on",
@@ -81,18 +81,17 @@ def command(
 
     Test clients use every frontend and database during the fault. The result is compared with
     the service level objectives (`slo` in the topology). The fault ends by itself, even if this
-    command is killed. The exit code is 1 if a drill did not meet the objectives, or if no drill
-    could be carried out and measured.
+    command is killed. The exit code is 1 if a drill did not meet the objectives, or if none of
+    the drills produced a result.
 
-    On existing machines, you must type the cluster's name to confirm. In the maintenance window
-    (`slo.drills` in the topology), the command does not ask, unless you use --force.
-    A lab never asks for confirmation.
+    Outside a lab, you must type the cluster's name to confirm. During the maintenance window
+    (`slo.drills` in the topology), only drills with --force need this confirmation.
 
     \b
     cluster drill -C shop                              list the drills
     cluster drill -C shop database/main/node-killed    run one drill
     cluster drill -C shop database/main                run all drills that this database can survive
-    cluster drill -C shop --all --node db3             run all drills that can hit db3
+    cluster drill -C shop --all --node db3             inject every possible fault on db3
     cluster drill -C shop --random 10                  run ten random drills
     """
     from random import Random, SystemRandom

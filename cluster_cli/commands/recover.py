@@ -20,7 +20,7 @@ def command(database: str | None, without: tuple[str, ...], **rest: Any) -> None
     """Restart DATABASE after all of its nodes stopped. The node with the latest data starts first.
 
     The command asks every node for its replication position, and shows the positions. If
-    all nodes answer, no data can be lost, so you are not asked to confirm. In that case,
+    all nodes answer, the latest data is known, so you are not asked to confirm. In that case,
     you can also use `cluster up` instead of this command.
 
     A node that does not answer may have writes that the other nodes lack, so the command

@@ -31,7 +31,7 @@ def command(context: click.Context, cluster: Path, watch: bool, every: float, ou
     cluster status shop                     show the state once
     cluster status shop --watch             refresh the screen, with recent changes
     cluster status shop --watch >> a.log    without a terminal: one line for each change
-    cluster status shop --watch -o json     one JSON document per line, with changes
+    cluster status shop --watch -o json     one line of JSON for each refresh
     """
     from cluster_cli.base.errors import Exit
     from cluster_cli.commands.show.console import show

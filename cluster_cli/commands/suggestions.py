@@ -19,7 +19,7 @@ def with_cluster(hint: str, cluster: str) -> str:
     commands = {match[1] for match in COMMAND.finditer(hint)} - {"init"}
     if not cluster or not commands or names_cluster(hint, cluster):
         return hint
-    return f"{hint} (name the cluster: -C {shlex.quote(cluster)})"
+    return f"{hint} (add -C {shlex.quote(cluster)})"
 
 
 def names_cluster(hint: str, cluster: str) -> bool:

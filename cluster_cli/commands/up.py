@@ -66,7 +66,7 @@ if TYPE_CHECKING:
     "--start-empty",
     multiple=True,
     metavar="DATABASE",
-    help="Let this database start empty on new machines, although its previous machines have data.",
+    help="Let a database start empty after you moved it to entirely new machines. Its old data is not copied.",
 )
 @click.option(
     "-y",
@@ -96,7 +96,7 @@ def command(
     detail: "Detail",
     output: str,
 ) -> None:
-    """Create the cluster, or apply changes to its topology file; then test every node, and write a report.
+    """Create the cluster, or update it to match its topology file. Then test every node, and write a report.
 
     In a lab (a cluster of containers on this machine), missing nodes are created. You can run
     the command at any time: it changes only what differs from the topology, and continues an
@@ -121,7 +121,7 @@ def command(
 
     \b
     cluster up shop                        apply everything
-    cluster up shop -y                     without questions, for scripts
+    cluster up shop -y                     agree to every question, even to removals
     cluster up shop --only web -n web1     one stage on one node
     cluster up shop -o json | jq .changed  for scripts
     cluster up shop --restore-from /mnt/store --recovery-sheet sheet   rebuild a lost cluster

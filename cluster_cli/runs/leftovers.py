@@ -10,7 +10,7 @@ from types import TracebackType
 
 from cluster_cli.runs import supervise
 
-MARK = "CLUSTER_RUN_FOLDER"  # environment variable of all processes that Ansible starts here
+MARK = "CLUSTER_RUN_FOLDER"  # this environment variable identifies a run's processes on the control machine
 END_SECONDS = supervise.KILL_SECONDS + 2
 
 
@@ -22,9 +22,9 @@ class Supervised:
 
     def command(self, program: list[str]) -> list[str]:
         """Return the command line that runs a program under the supervisor."""
-        note = 'echo $$ > "$0"; exec "$@"'
+        record_pid = 'echo $$ > "$0"; exec "$@"'
         python = [sys.executable, "-I", "-S", supervise.__file__, str(os.getpid())]
-        return ["/bin/sh", "-c", note, str(self.pid_file), *python, *program]
+        return ["/bin/sh", "-c", record_pid, str(self.pid_file), *python, *program]
 
     def stop(self) -> int:
         """Tell the supervisor to stop everything. Return its process id, or 0 if there is none."""
@@ -38,15 +38,17 @@ class Supervised:
         return self
 
     def __exit__(self, kind: type[BaseException] | None, _error: object, _trace: TracebackType | None) -> None:
+        if kind is None:
+            return
         end = monotonic() + END_SECONDS
-        while kind and (pid := self.stop()) and monotonic() < end:
+        while (pid := self.stop()) and monotonic() < end:  # signal the supervisor until it has exited
             with suppress(ChildProcessError):
                 os.waitpid(pid, os.WNOHANG)
             sleep(0.02)
 
 
 def kill_leftovers(state: Path) -> list[int]:
-    """Kill the processes that killed runs of a cluster left on this machine. Return their process IDs.
+    """Kill local processes left behind by runs that were killed. Return their process IDs.
 
     Normally, the supervisor stops the processes of a run, even if `cluster` was killed. This function handles the
     cases in which the supervisor has not done so yet, or was killed itself.

@@ -9,8 +9,8 @@ from cluster_cli.topology.databases import AccountName
 from cluster_cli.topology.fields import Name, Port, Size, TextFormat
 
 SENTINEL_PORT = 26379  # registered for Sentinel
-# Accounts that the cluster creates in each cache. WATCHER can only ask whether a server is the primary.
-CLUSTER_ACCOUNT, WATCHER = "cluster", "cluster_watcher"
+# Accounts that the cluster creates in each cache. CHECK_ACCOUNT can only ask whether a server is the primary.
+CLUSTER_ACCOUNT, CHECK_ACCOUNT = "cluster", "cluster_watcher"
 Engine = Literal["redis", "valkey", "memcached"]
 PORTS = {"redis": 6379, "valkey": 6379, "memcached": 11211}  # by engine
 REPLICATED = ("redis", "valkey")  # engines with a primary, replicas and Sentinel

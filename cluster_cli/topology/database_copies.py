@@ -15,13 +15,13 @@ def backed_up(topology: Topology) -> dict[str, Database]:
 
 
 def backup_nodes_of(topology: Topology, name: str) -> tuple[str, ...]:
-    """Return the backup nodes of a database or a file set. Files are backed up by all backup nodes."""
+    """Return the backup nodes of a database or a file set: its own list if it has one, otherwise all of them."""
     own = topology.databases[name].backup.nodes if name in topology.databases else None
     return own or (topology.backup.nodes if topology.backup else ())
 
 
 def databases_backed_up_by(topology: Topology, node: str) -> dict[str, Database]:
-    """Return the databases that a backup node backs up, by name. In a valid topology, they have one engine."""
+    """Return the databases that a backup node backs up, by name. They all use the same engine."""
     return {
         name: database for name, database in backed_up(topology).items() if node in backup_nodes_of(topology, name)
     }

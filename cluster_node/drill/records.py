@@ -13,7 +13,7 @@ JOIN_SECONDS = 2
 
 
 class RecordWriters:
-    """Clients that log records until the end of the block.
+    """Clients that write numbered syslog messages until the `with` block ends.
 
     Each has a `name`, and a `mark` that tags its records.
     """

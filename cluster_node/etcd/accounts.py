@@ -8,7 +8,7 @@ from cluster_node.etcd.client import ROOT, SETTINGS, Client, EtcdError, encoded,
 from cluster_node.etcd.membership import log_in
 
 Account = Mapping[str, Any]  # name, password, prefixes, rights
-OWN = "cluster-"  # prefix of the managed roles; the role "cluster-NAME" belongs to the account NAME
+ROLE_PREFIX = "cluster-"  # marks the managed roles; the role "cluster-NAME" belongs to the account NAME
 PERMISSIONS = {"read": "READ", "write": "READWRITE"}
 Change = tuple[str, str, Mapping[str, Any]]  # a description, the request, and its fields
 
@@ -16,7 +16,7 @@ Change = tuple[str, str, Mapping[str, Any]]  # a description, the request, and i
 def update(mode: str = "") -> dict[str, Any]:
     """Create or correct the configured accounts, and remove those that are no longer configured.
 
-    Other accounts are kept. If `mode` is "--check", the changes are only listed.
+    An account without a role "cluster-NAME" is never removed. With `mode` "--check", changes are only listed.
     """
     settings = read_json(SETTINGS)
     cluster = log_in(settings)
@@ -34,14 +34,14 @@ def changes(cluster: Client, wanted: Sequence[Account]) -> Iterator[Change]:
     """Yield the changes to accounts. The caller makes each one before it asks for the next."""
     users = set(cluster.call("auth/user/list").get("users", ()))
     roles = set(cluster.call("auth/role/list").get("roles", ()))
-    if not cluster.token:
+    if not cluster.token:  # authentication is still off
         yield from root_changes(cluster, users, roles)
     for account in wanted:
         yield from account_changes(cluster, account, users, roles)
-    needed = {f"{OWN}{account['name']}" for account in wanted}
+    needed = {f"{ROLE_PREFIX}{account['name']}" for account in wanted}
     for role in sorted(roles - needed):
-        if role.startswith(OWN):
-            name = role.removeprefix(OWN)
+        if role.startswith(ROLE_PREFIX):
+            name = role.removeprefix(ROLE_PREFIX)
             if name in users:
                 yield f"remove account {name}", "auth/user/delete", {"name": name}
             yield f"remove role {role}", "auth/role/delete", {"role": role}
@@ -59,7 +59,7 @@ def root_changes(cluster: Client, users: set[str], roles: set[str]) -> Iterator[
 
 def account_changes(cluster: Client, wanted: Account, users: set[str], roles: set[str]) -> Iterator[Change]:
     """Yield the changes to one account and its role."""
-    name, role = wanted["name"], f"{OWN}{wanted['name']}"
+    name, role = wanted["name"], f"{ROLE_PREFIX}{wanted['name']}"
     if role not in roles:
         yield f"create role {role}", "auth/role/add", {"name": role}
     yield from permission_changes(cluster, wanted, role, exists=role in roles)
@@ -91,7 +91,7 @@ def accepts(cluster: Client, name: str, password: str) -> bool:
     try:
         Client(cluster.settings, cluster.node).log_in(name, password)
     except EtcdError as error:
-        if error.code < 0:
+        if error.code < 0:  # etcd did not answer
             raise
         return False
     return True

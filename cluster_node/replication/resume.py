@@ -9,9 +9,9 @@ ANSWER_SECONDS = 60
 
 
 def resume() -> dict[str, Any]:
-    """Replicate from the previous source again, unless the node is held or being promoted."""
+    """Start replication, unless it already runs, or the node is on hold, being promoted or being restored."""
     server = service.wait_until_answers(ANSWER_SECONDS)
-    source = engine().replica_status(server)
-    if source is None or "Yes" in (source.io, source.sql) or paths.is_held() or paths.is_replication_blocked():
+    status = engine().replica_status(server)
+    if status is None or "Yes" in (status.io, status.sql) or paths.is_held() or paths.is_replication_blocked():
         return {}
-    return engine().resume(server, source)
+    return engine().resume(server, status)

@@ -96,7 +96,7 @@ def named(known: Sequence[Drill], name: str) -> list[Drill]:
 
 
 def on_node(known: Sequence[Drill], node: str, names: Sequence[str]) -> list[Drill]:
-    """Return the drills that can hit a node.
+    """Return the drills whose fault can be injected on a node.
 
     Raises ClusterError (exit 2) if there is none, or if `names` has a drill or service of other nodes.
     """

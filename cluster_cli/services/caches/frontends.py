@@ -6,7 +6,7 @@ from cluster_cli.contract.certificate_files import AUTHORITY
 from cluster_cli.contract.frontends import ServiceFrontend
 from cluster_cli.services.caches.variables import redis_caches
 from cluster_cli.topology.backends import Backend
-from cluster_cli.topology.caches import WATCHER, Cache
+from cluster_cli.topology.caches import CHECK_ACCOUNT, Cache
 from cluster_cli.topology.model import Topology
 
 PASSWORDS = "/etc/haproxy/passwords"  # written by role haproxy, one for each cache
@@ -14,7 +14,7 @@ PASSWORDS = "/etc/haproxy/passwords"  # written by role haproxy, one for each ca
 CHECK = f"""\
 option tcp-check
 tcp-check connect default
-tcp-check send-lf "AUTH {WATCHER} %[str({{name}}),map({PASSWORDS})]\\r\\n"
+tcp-check send-lf "AUTH {CHECK_ACCOUNT} %[str({{name}}),map({PASSWORDS})]\\r\\n"
 tcp-check expect string +OK
 tcp-check send "ROLE\\r\\n"
 tcp-check expect min-recv 15 string master

@@ -12,13 +12,13 @@ from cluster_cli.topology.sources import every_node
 
 
 def redis_listeners(topology: Topology) -> Iterator[Listener]:
-    """Yield the ports of servers and Sentinels, for the cluster's nodes."""
-    known, sources = cluster_addresses(topology), every_node(topology)
+    """Yield the ports of cache servers and Sentinels. Every node of the cluster may connect to them."""
+    addresses, sources = cluster_addresses(topology), every_node(topology)
     for name, cache in redis_caches(topology).items():
         path: FieldPath = ("caches", name, "port")
         for node in cache.nodes:
             process = f"{cache.engine}-server"
-            yield Listener(path, node, cache.service_port, f"cache {name}", process, sources, known.get(node))
+            yield Listener(path, node, cache.service_port, f"cache {name}", process, sources, addresses.get(node))
         for node in cache.voters:
             what, process = f"Sentinel of {name}", f"{cache.engine}-sentinel"
-            yield Listener(path, node, SENTINEL_PORT, what, process, sources, known.get(node))
+            yield Listener(path, node, SENTINEL_PORT, what, process, sources, addresses.get(node))

@@ -5,14 +5,14 @@ from collections.abc import Iterator
 from cluster_cli.base.keys import password
 from cluster_cli.contract.declarations import SecretDeclaration
 from cluster_cli.services.caches.variables import redis_caches
-from cluster_cli.topology.caches import CLUSTER_ACCOUNT, WATCHER, cache_account
+from cluster_cli.topology.caches import CHECK_ACCOUNT, CLUSTER_ACCOUNT, cache_account
 from cluster_cli.topology.model import Topology
 
 
 def names(topology: Topology) -> Iterator[str]:
     """Yield the names of all passwords."""
     for name, cache in redis_caches(topology).items():
-        for account in (CLUSTER_ACCOUNT, WATCHER, *cache.accounts):
+        for account in (CLUSTER_ACCOUNT, CHECK_ACCOUNT, *cache.accounts):
             yield cache_account(name, account)
 
 

@@ -7,7 +7,7 @@ from cluster_cli.contract.certificate_files import AUTHORITY, folder
 from cluster_cli.services.caches.sites import nodes_by_site
 from cluster_cli.topology.addresses import address_texts
 from cluster_cli.topology.cache import cached_per_topology
-from cluster_cli.topology.caches import CLUSTER_ACCOUNT, REPLICATED, WATCHER, Cache, cache_account
+from cluster_cli.topology.caches import CHECK_ACCOUNT, CLUSTER_ACCOUNT, REPLICATED, Cache, cache_account
 from cluster_cli.topology.fields import mebibytes
 from cluster_cli.topology.model import Topology
 
@@ -55,7 +55,7 @@ def redis_vars(topology: Topology, node: str) -> dict[str, Any]:
             for account, row in cache.accounts.items()
         ],
         "redis_secret": cache_account(name, CLUSTER_ACCOUNT),
-        "redis_watcher_secret": cache_account(name, WATCHER),
+        "redis_watcher_secret": cache_account(name, CHECK_ACCOUNT),
         "redis_certificate": folder(cache.engine),
         "redis_authority": AUTHORITY,
         "redis_metrics_seconds": seconds,

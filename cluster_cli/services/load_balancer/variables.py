@@ -10,7 +10,7 @@ from cluster_cli.services.load_balancer.frontend_variables import frontend_vars
 from cluster_cli.services.load_balancer.listeners import AGREE_PORT, agreeing_nodes
 from cluster_cli.topology.addresses import address_texts, frontend_addresses, traffic_addresses
 from cluster_cli.topology.by_node import balancer_of
-from cluster_cli.topology.caches import WATCHER, cache_account
+from cluster_cli.topology.caches import CHECK_ACCOUNT, cache_account
 from cluster_cli.topology.load_balancers import LoadBalancer
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.monitoring import BALANCER_PORT
@@ -61,7 +61,7 @@ def peers_vars(topology: Topology, name: str, balancer: str, known: Mapping[str,
 def passwords_vars(topology: Topology, balancer: str) -> dict[str, Any]:
     """Return the passwords for the health checks of caches; empty if no cache uses the load balancer."""
     behind = [name for name, cache in topology.caches.items() if balancer in cache.balancers]
-    rows = [{"name": name, "secret": cache_account(name, WATCHER)} for name in behind]
+    rows = [{"name": name, "secret": cache_account(name, CHECK_ACCOUNT)} for name in behind]
     return {"haproxy_passwords": rows} if rows else {}
 
 

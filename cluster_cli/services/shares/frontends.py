@@ -12,13 +12,13 @@ ZERO = "00000000"
 # A call of the NULL procedure of NFS version 4, and its answer (RFC 5531 section 9), as hexadecimal numbers.
 CALL = "80000028" + "00000001" + ZERO + "00000002" + "000186a3" + "00000004" + 5 * ZERO
 ANSWER = "80000018" + "00000001" + "00000001" + 4 * ZERO
-CHECK = f"""\
+CHECK_DIRECTIVES = f"""\
 option tcp-check
 tcp-check connect default
 tcp-check send-binary {CALL}
 tcp-check expect binary {ANSWER}
 """
-INTERVALS = {"type": "tcp", "interval": "1s", "timeout": "900ms", "fall": 2, "rise": 1}
+CHECK_SETTINGS = {"type": "tcp", "interval": "1s", "timeout": "900ms", "fall": 2, "rise": 1}
 IDLE = "8h"
 
 
@@ -27,8 +27,8 @@ def frontends(topology: Topology) -> Iterator[ServiceFrontend]:
 
     All shares of one load balancer have the same nodes and client networks, so the first share stands for all.
     """
-    found = {share.nfs.through: name for name, share in reversed(topology.shares.items()) if share.nfs}
-    for balancer, name in found.items():
+    first_shares = {share.nfs.through: name for name, share in reversed(topology.shares.items()) if share.nfs}
+    for balancer, name in first_shares.items():
         share = topology.shares[name]
         networks = " ".join(map(str, share.nfs.networks if share.nfs else ()))
         yield ServiceFrontend(
@@ -50,8 +50,8 @@ def backend(share: Share) -> Backend:
             "port": NFS_PORT,
             "mode": "tcp",
             "one_at_a_time": True,
-            "check": INTERVALS,
+            "check": CHECK_SETTINGS,
             "stream_timeout": IDLE,
-            "config": CHECK,
+            "config": CHECK_DIRECTIVES,
         }
     )

@@ -1,10 +1,10 @@
-"""How much of its throughput the active site loses because another site follows it.
+"""How much throughput the active site loses because another site replicates from it.
 
-The nodes of a lab share the processors, so there are two measurements. With `equal_shares`, each node of the
-active site has a fixed share of a processor, like a slow machine of its own. With `one_core`, its servers compete
-for one core, so every instruction of the sender reduces the throughput.
+Lab nodes share the host's processors, which distorts the result. So the test measures under two CPU limits. With
+`equal_shares`, each node of the active site has a fixed share of a processor, like a slow machine of its own. With
+`one_core`, the database servers of that site share one core, so sending changes takes CPU time from writes.
 
-The following site receives the changes without applying them, which makes no difference to the sender.
+The other site receives the changes without applying them, which makes no difference to the sender.
 """
 
 import os
@@ -29,10 +29,10 @@ ALL, SERVERS = "ps -eo pid=", "pgrep -x 'mariadbd|mysqld'"
 
 
 def compare(sites: TwoSites) -> dict[str, float]:
-    """Return the throughput of `east` while `west` follows, divided by its throughput alone, by measurement."""
+    """Return, for each CPU limit, the throughput of `east` with replication divided by that without."""
     stack, state = sites.stack, sites.state()
     receiver = state["receiver"]
-    primary = stack.status()["databases"]["main"]["primary"] or "east1"  # Galera has none before its first client
+    primary = stack.status()["databases"]["main"]["primary"] or "east1"  # unknown in an idle Galera group
     client = next(node for node in sites.data_nodes["east"] if node not in (primary, state["source"]))
     address = stack.workspace.host(primary).address
     target = sysbench.Target(stack, client, client, "main", address, 3306, sites.password, WORKLOAD)
@@ -48,7 +48,10 @@ def compare(sites: TwoSites) -> dict[str, float]:
 
 
 def ratio(sites: TwoSites, primary: str, receiver: str, name: str) -> float:
-    """Print and return the median ratio of many rounds. The order ABBA cancels changes of the machine's speed."""
+    """Print and return the median ratio of many rounds.
+
+    Each round measures with replication on, off, off and on, which cancels a drift in the machine's speed.
+    """
     rounds = []
     follow(sites, receiver)
     for _ in range(ROUNDS):
@@ -103,12 +106,12 @@ def without_backups(sites: TwoSites) -> Iterator[None]:
 
 @contextmanager
 def without_applying(sites: TwoSites, receiver: str) -> Iterator[None]:
-    """Keep `west` from applying changes, and stop the service that would repair this."""
+    """Keep `west` from applying changes, and stop the service that would restart replication."""
     for node in sites.data_nodes["west"]:
         sites.stack.on(node, "systemctl stop cluster-sites")
     try:
         sites.sql(receiver, statement(sites, "STOP"))
-        if sites.engine == "mariadb":  # with both threads stopped, it would fetch all changes again at each start
+        if sites.engine == "mariadb":  # it discards its relay log if both threads stop, so only delay the changes
             sites.sql(receiver, "CHANGE MASTER 'site' TO MASTER_DELAY = 3600; START SLAVE 'site'")
         yield
     finally:

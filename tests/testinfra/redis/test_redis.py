@@ -14,7 +14,7 @@ from client_on_node import Request, connect
 
 from cluster_cli.nodes.collect import Program
 from cluster_cli.security.secrets.store import Secrets
-from cluster_cli.topology.caches import WATCHER, cache_account
+from cluster_cli.topology.caches import CHECK_ACCOUNT, cache_account
 
 KEY = f"cluster-verify:{secrets.token_hex(8)}"
 # Writes a key on the primary, waits for a replica, and reads it on this node. Then it connects without a password.
@@ -116,14 +116,14 @@ def test_load_balancers_lead_to_the_primary(pytestconfig):
     chain = tls.root_certificate(str(paths.secrets), topology.name)
     for name, cache in behind.items():
         for vip in (vip for each in cache.balancers for vip in topology.load_balancers[each].virtual_ips[:1]):
-            password = Secrets.open(Path(paths.secrets), topology.name).get(cache_account(name, WATCHER))
+            password = Secrets.open(Path(paths.secrets), topology.name).get(cache_account(name, CHECK_ACCOUNT))
             with connect(Request(str(vip.address), cache.service_port, chain=chain)) as connection:
                 assert "master" in role(connection, password), name
 
 
 def role(connection: socket.socket, password: str) -> str:
     """Return the answer to ROLE."""
-    connection.sendall(f"AUTH {WATCHER} {password}\r\nROLE\r\nQUIT\r\n".encode())
+    connection.sendall(f"AUTH {CHECK_ACCOUNT} {password}\r\nROLE\r\nQUIT\r\n".encode())
     found = b""
     while part := connection.recv(4096):
         found += part

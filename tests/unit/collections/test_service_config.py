@@ -1,4 +1,4 @@
-"""How a unit is started with its current files."""
+"""When service_config starts, reloads or restarts a service, and in which order of nodes."""
 
 import threading
 from pathlib import Path
@@ -42,7 +42,7 @@ def calls(state: dict[str, str], files: list[str]) -> list[str]:
         ("enabled", ["/etc/haproxy/haproxy.cfg"], []),
     ],
 )
-def test_systemd_reads_its_files_at_most_once(state: str, files: list[str], expected: list[str]) -> None:
+def test_daemon_reload_runs_at_most_once(state: str, files: list[str], expected: list[str]) -> None:
     assert calls({"UnitFileState": state, "NeedDaemonReload": "no"}, files) == expected
 
 
@@ -54,7 +54,7 @@ def test_systemd_reads_its_files_at_most_once(state: str, files: list[str], expe
         ({}, {"config"}, ["daemon-reload", "reload"]),
     ],
 )
-def test_systemd_does_not_read_unchanged_units_for_a_reload(monkeypatch, record, outdated, expected):
+def test_a_reload_skips_daemon_reload_if_the_units_are_unchanged(monkeypatch, record, outdated, expected):
     called = []
     monkeypatch.setattr(service_config.Service, "recorded", lambda _: record)
     monkeypatch.setattr(service_config.Service, "outdated", lambda _: outdated)

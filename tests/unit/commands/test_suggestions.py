@@ -10,7 +10,7 @@ from cluster_cli.commands.suggestions import with_cluster
 @pytest.mark.parametrize(
     ("hint", "added"),
     [
-        ("make it reachable: cluster up --only database", " (name the cluster: -C '/srv/my shop')"),
+        ("make it reachable: cluster up --only database", " (add -C '/srv/my shop')"),
         ("fix it, then: cluster up '/srv/my shop' --only web", ""),
         ("create one: cluster init shop", ""),
         ("use another node", ""),

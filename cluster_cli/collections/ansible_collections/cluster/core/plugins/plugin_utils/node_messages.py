@@ -25,7 +25,7 @@ class NodeMessages:
         self.lock = self.folder / f"messages-{service}.lock"
 
     def publish(self, message: str, text: str = "") -> None:
-        """Publish a message with an optional text to the other nodes."""
+        """Tell the other nodes about an event. `message` names the event, and `text` holds its data, if any."""
         path = self.folder / f"messages-{self.service}.{message}.{self.node}"
         draft = self.folder / f".{path.name}"
         draft.write_text(text)
@@ -45,14 +45,15 @@ class NodeMessages:
         wait(lambda: set(nodes) <= {*self.senders(message), *self.senders("failed")}, seconds)
 
     def states(self, members: Collection[str], seconds: float, message: str = "state") -> dict[str, Any]:
-        """Wait until each member in this play has published its state as JSON or failed. Return the states."""
+        """Return the states that nodes published as JSON. First wait for those `members` that are in this play."""
         self.wait_for(message, set(members) & set(self.nodes), seconds)
         return {node: json.loads(self.text(message, node)) for node in self.senders(message)}
 
     def wait_for_less_used_nodes(self, own_usage: int) -> None:
-        """Wait until every node with a lower usage than `own_usage` is changed, or until any node fails.
+        """Wait until all nodes with fewer clients have applied the change, or until one of them fails.
 
-        The text of the message `state` is how much clients use a node. It is empty if the node does not change.
+        Each node publishes its usage as the message `state`: a number that is higher if clients use the node more,
+        or an empty text if it has nothing to apply. The wait only sets the order. A lock keeps the changes apart.
         """
         wait(lambda: set(self.nodes) <= set(self.senders("state")), ANSWER_SECONDS)
         usage = {node: self.text("state", node) for node in self.senders("state")}
