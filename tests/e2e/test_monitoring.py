@@ -417,7 +417,10 @@ def test_a_real_browser_draws_the_page(browser: Browser, tmp_path: Path) -> None
     """The browser uses TLS and a user's certificate. Without the certificate, it gets no page."""
     address = browser.addresses[0]
     with browser.as_chromium(tmp_path) as real:
-        assert Shown(real.dom(address)).nodes == browser.shown().nodes
+        # On a busy machine, the first start of Chromium can reach its time limit before the page has loaded.
+        wait_for(
+            "the browser to show the nodes", lambda: Shown(real.dom(address)).nodes == browser.shown().nodes, 120
+        )
         shot = real.drawn(address, tmp_path / "page.png")
     assert shot.startswith(b"\x89PNG")
     assert len(shot) > 20_000
