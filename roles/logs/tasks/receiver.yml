@@ -37,3 +37,4 @@
       - "{{ logs_authority }}"
     check: "{{ __logs_check }} {{ __logs_receiver_config }}"
     healthy: ss -Hltn 'src {{ logs_address }}:{{ logs_port }}' | grep -q .
+    timeout: 60

@@ -42,4 +42,5 @@
     reload: false
     canary: true # nodes may restart in parallel, because received logs are stored meanwhile
     healthy: test -s /run/{{ __logs_shipper }}/status.json
+    timeout: 60
   when: logs_ship | length > 0
