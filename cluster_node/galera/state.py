@@ -6,7 +6,8 @@ documentation, "Crash Recovery").
 The output has the keys:
     running: Whether the server's unit is active or starting.
     alone: Whether the server runs with Galera turned off.
-    status: The value of wsrep_cluster_status, or "" if the server does not answer.
+    status: The value of wsrep_cluster_status, or "" if the server does not answer. It is "Inconsistent" if the
+        server left its group because it could not apply a transaction.
     group: The UUID of the group to which the data belongs.
     seqno: The number of the last transaction in the data, or -1 if the server is running or has no data.
 """
@@ -22,6 +23,7 @@ UNIT = "mariadb"
 STATE_FILE = "/var/lib/mysql/grastate.dat"
 COPY_MARK = "/var/lib/mysql/sst_in_progress"  # exists while the data is replaced by a copy of another node
 NO_GROUP = "00000000-0000-0000-0000-000000000000"
+INCONSISTENT = "Inconsistent"
 RECOVERED = re.compile(r"Recovered position.*?([0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}):(-?\d+)")
 CLIENT = ("mariadb", "--no-defaults", "--skip-ssl", "--connect-timeout=3", "-BNe")
 QUERY = "SHOW STATUS LIKE 'wsrep%'; SHOW VARIABLES LIKE 'wsrep_on'"
@@ -47,6 +49,8 @@ def state() -> dict[str, Any]:
     status = server_status() if active == "active" else {}
     group, seqno = (status.get("wsrep_cluster_state_uuid") or NO_GROUP, -1) if running else stored_position()
     alone = status.get("wsrep_on") == "OFF"
+    if status.get("wsrep_local_state_comment") == INCONSISTENT:
+        status["wsrep_cluster_status"] = INCONSISTENT
     return {
         "running": running,
         "alone": alone,

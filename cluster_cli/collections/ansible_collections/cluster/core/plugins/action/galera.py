@@ -126,11 +126,16 @@ class ActionModule(ActionBase):  # type: ignore[misc]
         return {name: NodeState(**row) for name, row in rows.items()}
 
     def _stable_state(self) -> dict[str, Any]:
-        """Return the state of this node. If it waits for its group, first give the group time to form."""
+        """Return the state of this node. If it waits for its group, first give the group time to form.
+
+        An inconsistent server never joins again by itself, so it is stopped. Its data is set aside when it joins.
+        """
         deadline = time.monotonic() + REFORM_SECONDS
         while True:
             result = self._call("look")
             state = result.get("look") or {}
+            if state.get("status") == "Inconsistent":
+                return {"look": state | {"running": False}} if self._task.check_mode else self._call("stop")
             waiting = state.get("running") and not state.get("alone") and state.get("status") != "Primary"
             if not waiting or time.monotonic() > deadline:
                 return result

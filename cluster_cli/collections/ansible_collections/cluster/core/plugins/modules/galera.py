@@ -24,7 +24,7 @@ description:
   - If the group runs, stopped nodes join it one at a time.
   - If it does not run, the node with the highest seqno starts it, but only if every node answered. The action
     plugin of the same name compares the nodes.
-  - Running members are not changed.
+  - Running members are not changed. A server that left the group as inconsistent is restarted, and gets a copy.
 options:
   members: {description: 'The data nodes, in a fixed order.', type: list, elements: str, required: true}
   name: {description: Name of the group., type: str, required: true}

@@ -19,7 +19,7 @@ class NodeState:
 
     Attributes:
         running: Whether its unit is active or starting.
-        status: The value of wsrep_cluster_status; empty if the server does not answer.
+        status: The value of wsrep_cluster_status, or "Inconsistent"; empty if the server does not answer.
         group: The UUID of the group that its data belongs to; NO_GROUP if it was never in a group.
         seqno: The position of its data in that group; -1 if it was never in a group.
         alone: Whether its server runs without Galera, or as the only member of a group with another name.
