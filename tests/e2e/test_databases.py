@@ -276,6 +276,39 @@ def test_galera_restarts_after_its_nodes_failed_one_after_another(galera: Databa
     assert galera.under("all nodes killed one after another, back at once", fault).good
 
 
+def diverge(galera: Database, stop: str) -> str:
+    """Write a row on one node only, stop that node, and write the same row to the group. Return the node."""
+    writer = galera.writer()
+    node, insert = galera.others(writer)[0], "INSERT INTO twice.t VALUES (1)"
+    galera.stack.on(
+        writer, "mariadb -e 'CREATE OR REPLACE SCHEMA twice; CREATE TABLE twice.t (id INT PRIMARY KEY)'"
+    )
+    local = f"SET wsrep_sync_wait = 1; SELECT * FROM twice.t; SET wsrep_on = OFF; {insert}"
+    galera.stack.on(node, f"mariadb -e '{local}' && systemctl {stop} mariadb", 120)
+    galera.stack.on(writer, f"mariadb -e '{insert}'")
+    return node
+
+
+@only_in_drills
+def test_a_crashed_galera_node_that_cannot_catch_up_gets_a_full_copy(galera: Database) -> None:
+    """The extra row simulates a recovered position that is behind the node's data."""
+    node, journal = diverge(galera, "kill --signal=KILL"), "journalctl -q -u cluster-galera-catch-up -t python3"
+    wait_for("the second start", lambda: "full copy" in galera.stack.on(node, journal), 120, every=1)
+    wait_for(f"{node} to serve reads again", lambda: galera.fit(node), 180, every=1)
+    assert galera.stack.on(node, "mariadb -BNe 'SELECT * FROM twice.t; DROP SCHEMA twice'").split() == ["1"]
+
+
+@only_in_drills
+def test_up_repairs_an_inconsistent_galera_node_and_keeps_its_data(galera: Database) -> None:
+    stack, node = galera.stack, diverge(galera, "stop")
+    stack.on(node, "systemctl start --no-block mariadb")
+    wait_for("the inconsistency", lambda: "(Inconsistent)" in " ".join(stack.status()["problems"]), 120, every=1)
+    done = cluster("up", stack.folder, "--only", "database", "--node", node, "--no-verify")
+    assert done.code == 0, done
+    assert stack.on(node, "mariadb -BNe 'SELECT * FROM twice.t; DROP SCHEMA twice'").split() == ["1"]
+    stack.on(node, "ls /var/lib/mysql.before-*/twice/t.ibd && rm -r /var/lib/mysql.before-*")
+
+
 FORGET = "systemctl kill --signal=KILL mariadb; systemctl stop mariadb; rm -f /var/lib/mysql/gvwstate.dat"
 
 

@@ -26,11 +26,12 @@
   register: __galera_saved_state
   when: galera_site | length > 0
 
-- name: Write the configuration, and install the programs that read the state and form the group again
+- name: Write the configuration, and install the programs that read the state and help after a crash
   cluster.core.managed_files:
     files: >-
       {{ __galera_files + lookup('cluster.core.program', 'galera.state', path=__galera_state_program)
          + lookup('cluster.core.program', 'galera.reform', path=__galera_reform_program)
+         + lookup('cluster.core.program', 'galera.catch_up', path=__galera_catch_up_program)
          + ([] if galera_site else __galera_files_of_sites) }}
   vars:
     __galera_files:
@@ -48,6 +49,8 @@
         validate: bash -n %s
       - path: /etc/systemd/system/cluster-galera-reform.service
         content: "{{ lookup('cluster.core.template', 'reform.service.j2') }}"
+      - path: /etc/systemd/system/cluster-galera-catch-up.service
+        content: "{{ lookup('cluster.core.template', 'catch-up.service.j2') }}"
       - path: /etc/systemd/system/mariadb.service.d/50-cluster.conf
         content: "{{ lookup('cluster.core.template', 'drop-in.conf.j2') }}"
         validate: ls /usr/share/zoneinfo/{{ galera_time_zone }} # the drop-in sets this time zone

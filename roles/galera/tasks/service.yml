@@ -33,6 +33,7 @@
       - "{{ __galera_pending_file }}"
       - /etc/systemd/system/mariadb.service.d
       - /etc/systemd/system/cluster-galera-reform.service
+      - /etc/systemd/system/cluster-galera-catch-up.service
     healthy: "{{ __galera_healthy }}"
     timeout: 600
     roll_back: false # no rollback is needed, because cluster.core.settings_trial has tried the new settings

@@ -10,6 +10,7 @@ __galera_check_config: sh -c 'mariadbd --defaults-file="$0" --user=mysql --help 
 __galera_pending_file: /var/lib/cluster/mariadb-settings
 __galera_state_program: /usr/local/lib/cluster/galera-look
 __galera_reform_program: /usr/local/lib/cluster/galera-reform
+__galera_catch_up_program: /usr/local/lib/cluster/galera-catch-up
 __galera_state_transfer_file: /usr/local/lib/cluster/galera-state-transfer.bash
 
 # Files of the role `sites`. They are removed when a database no longer has two sites.
