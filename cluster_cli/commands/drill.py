@@ -91,7 +91,7 @@ def command(
     cluster drill -C shop                              list the drills
     cluster drill -C shop database/main/node-killed    run one drill
     cluster drill -C shop database/main                run all drills that this database can survive
-    cluster drill -C shop --all --node db3             inject every possible fault on db3
+    cluster drill -C shop --all --node db3             run all drills with db3 as the target
     cluster drill -C shop --random 10                  run ten random drills
     """
     from random import Random, SystemRandom

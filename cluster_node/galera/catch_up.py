@@ -1,6 +1,6 @@
 """Give a crashed Galera node a full copy if it cannot apply the transactions that it missed.
 
-After a crash, MariaDB rarely reports a position that is one transaction behind its data. The node then receives
+In rare cases, MariaDB recovers a position that is one transaction behind its data. The node then receives
 that transaction again, fails on it, and leaves the group as inconsistent. Its server keeps running. Galera has
 marked the data as unusable by then, so the next start of the server fetches a full copy.
 
