@@ -40,8 +40,8 @@ __galera_in_use: >-
 
 __galera_commits: SHOW STATUS LIKE 'wsrep_local_commits'
 
-# After peer_timeout, members relay messages around a stalled link. After suspect_timeout, they split the group, so
-# it must be the longer one. The role `garbd` has the same timeouts.
+# After peer_timeout, members relay messages around a stalled link. After suspect_timeout, they split the group. So
+# suspect_timeout must be longer than peer_timeout. The role `garbd` has the same timeouts.
 __galera_provider_options:
   - gmcast.listen_addr=ssl://{{ galera_address }}:4567
   - ist.recv_addr={{ galera_address }}:4568
