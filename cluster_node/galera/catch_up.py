@@ -1,16 +1,18 @@
 """Give a crashed Galera node a full copy if it cannot apply the transactions that it missed.
 
 In rare cases, MariaDB recovers a position that is one transaction behind its data. The node then receives
-that transaction again, fails on it, and leaves the group as inconsistent. Its server keeps running. Galera has
-marked the data as unusable by then, so the next start of the server fetches a full copy.
+that transaction again, fails on it, and leaves the group as inconsistent. Its server keeps running.
 
-This program runs while the server starts, and restarts it if that happens. It does nothing after a normal
-shutdown, after a full copy, or once the node is synced. In those cases, a person should look for the cause.
+This program runs while the server starts. If that happens, it sets the data aside and restarts the server, which
+then fetches a full copy. It does nothing after a normal shutdown, after a full copy, or once the node is synced.
+In those cases, a person should look for the cause.
 """
 
 import os
 import re
+import shutil
 import signal
+import sys
 import time
 from pathlib import Path
 
@@ -21,22 +23,26 @@ from cluster_node.galera.state import CLIENT, INCONSISTENT, STATE_FILE
 CRASHED = re.compile(r"^uuid: +(?!0{8}-0{4}-)\S+\nseqno: +-1$", re.MULTILINE)
 QUERY = "SHOW STATUS LIKE 'wsrep_local_state_comment'; SHOW VARIABLES LIKE 'pid_file'"
 INTERVAL = 1.0  # seconds between two queries
+DATA = Path(STATE_FILE).parent
+ASIDE = "cluster-aside"  # inside the data directory, because the user mysql cannot rename that directory
+SPACE_FACTOR = 1.5  # free space that a full copy needs, as a multiple of the size of the old data
 
 
 def main() -> None:
-    """Wait until a crashed node is synced. If it becomes inconsistent instead, kill its server."""
+    """Wait until a crashed node is synced. If it becomes inconsistent instead, restart it without data."""
     if not has_crashed():
         return
     while (server := server_state()).get("wsrep_local_state_comment") not in ("Synced", INCONSISTENT):
         time.sleep(INTERVAL)
     if server["wsrep_local_state_comment"] == INCONSISTENT:
-        print("the server could not catch up after its crash: restarting it to fetch a full copy", flush=True)
-        os.kill(int(Path(server["pid_file"]).read_text()), signal.SIGKILL)  # systemd restarts it after a signal
+        print("the server could not catch up after its crash", flush=True)
+        kept = restart_without_data(int(Path(server["pid_file"]).read_text()))
+        print(f"restarted the server to fetch a full copy; the old data is in {kept}")
 
 
 def has_crashed() -> bool:
     """Return whether the node has usable data, and its server did not stop normally."""
-    path = Path(STATE_FILE)
+    path = DATA / "grastate.dat"
     return path.exists() and bool(CRASHED.search(path.read_text(encoding="ascii", errors="replace")))
 
 
@@ -44,3 +50,36 @@ def server_state() -> dict[str, str]:
     """Return the results of QUERY by name; empty if the server does not answer."""
     rows = (line.partition("\t") for line in output(*CLIENT, QUERY).splitlines())
     return {name: value for name, _, value in rows}
+
+
+def restart_without_data(pid: int) -> Path:
+    """Set the data aside and kill the server. Return the new path of the data.
+
+    If the data cannot be kept, exit with an error and leave the server running, because a full copy deletes it.
+    """
+    entries = [path for path in DATA.iterdir() if path.name not in (ASIDE, "lost+found")]
+    size = sum(path.lstat().st_blocks * 512 for entry in entries for path in (entry, *entry.rglob("*")))
+    if shutil.disk_usage(DATA).free < size * SPACE_FACTOR:
+        sys.exit(f"{DATA} has no room for both the old data and a copy: free disk space, then run `cluster up`")
+    kept = DATA / ASIDE / time.strftime("before-%Y%m%dT%H%M%S")
+    os.kill(pid, signal.SIGSTOP)  # a running server could crash on a missing file, and restart too early
+    try:
+        move_all(entries, kept)
+    except OSError as error:
+        os.kill(pid, signal.SIGCONT)
+        sys.exit(f"cannot set the old data aside ({error}): run `cluster up`")
+    os.kill(pid, signal.SIGKILL)  # systemd restarts it after a signal
+    return kept
+
+
+def move_all(entries: list[Path], target: Path) -> None:
+    """Move files and directories into a new directory. After an error, move them back."""
+    target.mkdir(mode=0o700, parents=True)
+    try:
+        for entry in entries:
+            entry.rename(target / entry.name)
+    except OSError:
+        for moved in list(target.iterdir()):
+            moved.rename(DATA / moved.name)
+        target.rmdir()
+        raise

@@ -296,6 +296,7 @@ def test_a_crashed_galera_node_that_cannot_catch_up_gets_a_full_copy(galera: Dat
     wait_for("the second start", lambda: "full copy" in galera.stack.on(node, journal), 120, every=1)
     wait_for(f"{node} to serve reads again", lambda: galera.fit(node), 180, every=1)
     assert galera.stack.on(node, "mariadb -BNe 'SELECT * FROM twice.t; DROP SCHEMA twice'").split() == ["1"]
+    galera.stack.on(node, "cd /var/lib/mysql/cluster-aside && ls before-*/twice/t.ibd && rm -r before-*")
 
 
 @only_in_drills
