@@ -1,7 +1,6 @@
 """The steps of `cluster up`: lab, contact, stages, verification. Returns the outcome and prints nothing."""
 
 from collections.abc import Callable, Sequence
-from dataclasses import replace
 
 from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.base.events import Listener, Step, fan_out
@@ -18,7 +17,7 @@ from cluster_cli.operations.removed_nodes import remove
 from cluster_cli.operations.sites.new_sites import fill_empty_sites, finish_copies
 from cluster_cli.operations.sites.shares import wait_for_shares
 from cluster_cli.render.stages import LAB, WITH_CERTIFICATES, Stage, stages_for
-from cluster_cli.runs.in_order import converge_in_order
+from cluster_cli.runs.in_order import converge_in_order, joined
 from cluster_cli.runs.node_state.work import Work, forget, record, skip, work_of
 from cluster_cli.runs.outcome import Outcome
 from cluster_cli.runs.run import Run
@@ -116,7 +115,7 @@ def up(
     if "database" in {stage.name for stage in stages} - {task.stage for task in outcome.converged.failures}:
         data_machines.remember(workspace, reachable)
     if "load_balancer" in {stage.name for stage in stages} and order_due(run):
-        outcome.converged = bring_certificates(run, outcome.converged, reachable)
+        outcome.converged = install_certificates(run, outcome.converged, reachable)
         if outcome.converged.stopped:
             return outcome
     if with_sites and not outcome.converged.failed and reached is None:  # a rebuild restores the data first
@@ -208,12 +207,12 @@ def keep_own_files(run: Run, reachable: Sequence[str]) -> None:
         copies.remove(host for host in hosts if host.name not in copy_nodes(workspace.topology))
 
 
-def bring_certificates(run: Run, before: Converged, reachable: Sequence[str]) -> Converged:
-    """Install new certificates for the services that use them."""
+def install_certificates(run: Run, before: Converged, reachable: Sequence[str]) -> Converged:
+    """Install new certificates for the services that use them. Return the result combined with `before`."""
     inventory = run.workspace.render()
     stages = stages_for(set(inventory.groups()), WITH_CERTIFICATES)
     done = converge(inventory, stages, run.folder.path, run.emit, limit=reachable, redact=run.redact)
-    return replace(done, changed=before.changed + done.changed)
+    return joined(before, done)
 
 
 def make_secrets(run: Run) -> None:

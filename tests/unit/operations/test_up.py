@@ -1,8 +1,13 @@
 """A failure in a separate stage (one in MAY_FAIL) fails the run, but stops no other stage."""
 
+from dataclasses import replace
+from unittest.mock import MagicMock
+
+import pytest
+
 from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.base.events import TaskEnded
-from cluster_cli.operations.up import to_verify
+from cluster_cli.operations.up import install_certificates, to_verify
 from cluster_cli.render.stages import MAY_FAIL, STAGES, stages_for
 from cluster_cli.runs.outcome import Outcome
 from cluster_cli.runs.runner import Converged
@@ -37,6 +42,12 @@ def test_a_run_with_an_unreachable_node_is_not_done() -> None:
     assert not Outcome(unreachable=[ClusterError("mon1 does not answer")]).done
     assert not Outcome(Converged(unreachable=("mon1",))).done
     assert Outcome().done
+
+
+def test_installing_new_certificates_keeps_earlier_failures(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("cluster_cli.operations.up.converge", lambda *_, **__: Converged(changed=2))
+    before = replace(failed("grafana"), changed=1, unreachable=("web1",))
+    assert install_certificates(MagicMock(), before, ["lb1"]) == replace(before, changed=3)
 
 
 def test_a_failed_separate_stage_is_not_verified() -> None:
