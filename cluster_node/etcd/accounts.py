@@ -3,6 +3,7 @@
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
+from cluster_node.base.errors import RefusedError
 from cluster_node.base.files import read_json
 from cluster_node.etcd.client import ROOT, SETTINGS, Client, EtcdError, encoded, end_of
 from cluster_node.etcd.membership import log_in
@@ -37,6 +38,8 @@ def changes(cluster: Client, wanted: Sequence[Account]) -> Iterator[Change]:
     if not cluster.token:  # authentication is still off
         yield from root_changes(cluster, users, roles)
     for account in wanted:
+        refuse_unmanaged(cluster, account, users, roles)
+    for account in wanted:
         yield from account_changes(cluster, account, users, roles)
     needed = {f"{ROLE_PREFIX}{account['name']}" for account in wanted}
     for role in sorted(roles - needed):
@@ -45,6 +48,16 @@ def changes(cluster: Client, wanted: Sequence[Account]) -> Iterator[Change]:
             if name in users:
                 yield f"remove account {name}", "auth/user/delete", {"name": name}
             yield f"remove role {role}", "auth/role/delete", {"role": role}
+
+
+def refuse_unmanaged(cluster: Client, wanted: Account, users: set[str], roles: set[str]) -> None:
+    """Raise RefusedError if somebody else created an account of this name. Its clients would be locked out."""
+    name, role = wanted["name"], f"{ROLE_PREFIX}{wanted['name']}"
+    if name in users and role not in roles and not accepts(cluster, name, wanted["password"]):
+        raise RefusedError(
+            f"etcd already has an account {name} that was created by hand, with another password. Next: choose "
+            f"another name in the topology, or create the etcd role {role} to let `cluster` take the account over"
+        )
 
 
 def root_changes(cluster: Client, users: set[str], roles: set[str]) -> Iterator[Change]:

@@ -4,6 +4,7 @@ from typing import Any, cast
 
 import pytest
 
+from cluster_node.base.errors import RefusedError
 from cluster_node.etcd import accounts
 from cluster_node.etcd.client import Client, encoded, end_of
 
@@ -48,6 +49,19 @@ def test_permissions_are_corrected() -> None:
 
 def test_only_accounts_of_the_cluster_are_removed() -> None:
     assert requests(Cluster()) == ["auth/user/delete", "auth/role/delete"]
+
+
+def test_an_account_made_by_hand_keeps_its_password(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(accounts, "accepts", lambda *_: False)
+    planned = accounts.changes(cast("Client", Cluster()), [SHOP, SHOP | {"name": "by-hand"}])
+    with pytest.raises(RefusedError, match="account by-hand that was created by hand"):
+        next(planned)
+
+
+def test_a_deleted_role_is_created_again() -> None:
+    cluster = Cluster()
+    cluster.answers |= {"auth/role/list": {"roles": ["root"]}, "auth/user/get": {}}
+    assert requests(cluster, SHOP) == ["auth/role/add", "auth/role/grant", "auth/user/grant"]
 
 
 def test_a_new_cluster_gets_an_administrator_first() -> None:
