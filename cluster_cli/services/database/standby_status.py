@@ -5,6 +5,7 @@ from typing import Any
 
 from cluster_cli.base.outcome import Outcome
 from cluster_cli.services.database.replication_node import span
+from cluster_cli.services.database.replication_status import NO_ANSWER
 from cluster_cli.topology.databases import Database
 
 PROGRAM = "python3 -IB /usr/local/lib/cluster/standby"  # roles/standby installs it
@@ -22,7 +23,7 @@ def member(said: Mapping[str, Any] | None) -> dict[str, Any]:
 
     `said` is what the standby node reported about that copy (cluster_node/standby/state.py).
     """
-    row = said or {"why": "it does not answer"}
+    row = said or {"why": NO_ANSWER}
     return {
         "state": state(row),
         "follows": row.get("follows", ""),
@@ -55,7 +56,9 @@ def problems(name: str, database: Database, standby: Mapping[str, Mapping[str, A
     for node, row in standby.items():
         wanted = database.standby[node] // SECOND
         limit, lag = wanted + max(1, database.max_lag // SECOND), row["lag_seconds"]
-        if row["state"] is None:
+        if row["why"] == NO_ANSWER:
+            yield node, "does not answer, so its standby may or may not be running"
+        elif row["state"] is None:
             yield node, f"its standby does not run ({row['why'] or 'no reason given'})"
         elif row["held"]:
             yield node, f"its standby is on hold and applies no changes (cluster db release {node} {name})"

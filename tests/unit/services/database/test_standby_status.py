@@ -18,7 +18,7 @@ SAID = {"running": True, "held": False, "io": "Yes", "sql": "Yes", "follows": "d
     ("answer", "problem", "shown"),
     [
         (SAID, "", "late1 stands by (delayed by 1h)"),
-        (None, "its standby does not run (it does not answer)", "late1 DOWN"),
+        (None, "does not answer, so its standby may or may not be running", "late1 DOWN"),
         ({"running": False, "why": "gone"}, "its standby does not run (gone)", "late1 DOWN"),
         (
             SAID | {"held": True, "sql": "No"},
