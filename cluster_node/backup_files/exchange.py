@@ -26,6 +26,7 @@ from cluster_node.backup_files import prometheus
 from cluster_node.base import snapshots
 from cluster_node.base.errors import RefusedError
 from cluster_node.base.files import read_json
+from cluster_node.base.mounts import is_mount_point
 
 SETTINGS, STAGING = "/etc/cluster/backup-files.json", "/var/lib/cluster/files-restore"
 INCOMING, PREVIOUS, UNDONE = ".restored-coming", ".before-restore", ".restored-undone"
@@ -50,7 +51,7 @@ def receive(name: str, paths: Sequence[str]) -> State:
         )
     refuse_used_databases(paths)
     for path in paths:
-        if os.path.ismount(path):
+        if is_mount_point(path):
             raise RefusedError(f"{path} is a mount point, which cannot be replaced; copy the files with --into")
     folder, incomplete = os.path.join(STAGING, name), os.path.join(STAGING, f"{name}.half")
     remove(incomplete)

@@ -7,6 +7,7 @@ from pathlib import Path
 from cluster_node.base.commands import systemctl
 from cluster_node.base.data_unit import renamed
 from cluster_node.base.errors import RefusedError
+from cluster_node.base.mounts import is_mount_point
 from cluster_node.base.waiting import wait_for
 from cluster_node.glusterfs import gate
 from cluster_node.glusterfs.command import gluster, query
@@ -28,7 +29,7 @@ def prepare(settings: Settings) -> None:
     """
     for share in settings.own_shares:
         for path in mount_points():
-            if f"{share.folder}/".startswith(f"{path}/") and not os.path.ismount(path):
+            if f"{share.folder}/".startswith(f"{path}/") and not is_mount_point(path):
                 raise RefusedError(
                     f"{path} is in /etc/fstab and not mounted, so share {share.name} would be on another disk. "
                     "Next: mount it, or remove the line"

@@ -6,6 +6,7 @@ import shutil
 
 from cluster_node.backup_source.exchange.engine import Engine
 from cluster_node.base.errors import RefusedError
+from cluster_node.base.mounts import is_mount_point
 
 ACCOUNT = "mysql"
 RECEIVED = "cluster-received.json"  # this file marks a restored copy as completely received
@@ -26,7 +27,7 @@ class DataDirectory:
 
     def __init__(self, engine: Engine, mounted: bool | None = None) -> None:
         self.engine, self.path = engine, engine.data
-        self.mounted = os.path.ismount(self.path) if mounted is None else mounted
+        self.mounted = is_mount_point(self.path) if mounted is None else mounted
         self.aside_folder = os.path.join(self.path, engine.aside)
 
     def beside(self, name: str) -> str:

@@ -11,6 +11,7 @@ from typing import IO, Any
 
 from cluster_node.base.commands import run
 from cluster_node.base.errors import RefusedError
+from cluster_node.base.mounts import is_mount_point
 from cluster_node.base.mysql import SOCKET
 from cluster_node.mariadb import gtid
 from cluster_node.mariadb.rollback import roll_back
@@ -138,7 +139,7 @@ def collect_errors(line: subprocess.Popen[bytes]) -> list[bytes]:
 def no_room(size: int, free: int) -> str:
     """Return the message for a copy of `size` bytes that does not fit into `free` bytes."""
     needed = size + old_data.RESERVE
-    kept = paths.aside() if os.path.ismount(paths.DATA) else f"{paths.DATA}.before-*"
+    kept = paths.aside() if is_mount_point(paths.DATA) else f"{paths.DATA}.before-*"
     return (
         f"there is no room for the copy next to the existing data: {size >> 20} MB are expected, {free >> 20} MB "
         f"are free, {(needed - free >> 20) + 1} MB are missing. Next: free space for {incoming()}, or move "

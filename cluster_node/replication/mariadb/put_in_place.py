@@ -13,13 +13,14 @@ import time
 from collections.abc import Callable
 
 from cluster_node.base.commands import systemctl
+from cluster_node.base.mounts import is_mount_point
 from cluster_node.replication import old_data, paths, service
 from cluster_node.replication.engines import engine
 
 
 def incoming() -> str:
     """Return the directory in which a copy arrives."""
-    return os.path.join(paths.aside(), "incoming") if os.path.ismount(paths.DATA) else f"{paths.DATA}.incoming"
+    return os.path.join(paths.aside(), "incoming") if is_mount_point(paths.DATA) else f"{paths.DATA}.incoming"
 
 
 def put_in_place() -> str:
@@ -34,7 +35,7 @@ def put_in_place() -> str:
         for name in (".", *folders, *names):
             os.chown(os.path.join(parent, name), owner.pw_uid, owner.pw_gid, follow_symlinks=False)
     os.chmod(incoming(), 0o755)
-    if os.path.ismount(paths.DATA):
+    if is_mount_point(paths.DATA):
         return exchange(disposable, owner)
     aside = ""
     if os.path.isdir(paths.DATA):

@@ -15,6 +15,7 @@ import pymysql
 
 from cluster_node.base.commands import run
 from cluster_node.base.errors import RefusedError
+from cluster_node.base.mounts import is_mount_point
 from cluster_node.base.mysql import Server
 from cluster_node.replication import old_data, paths, service
 from cluster_node.replication.copy_progress import report
@@ -87,7 +88,7 @@ def keep_data() -> str:
     If the data directory is a mount point, the data is copied instead.
     """
     aside = old_data.new_folder()
-    if not os.path.ismount(paths.DATA):
+    if not is_mount_point(paths.DATA):
         os.rename(paths.DATA, aside)
         os.mkdir(paths.DATA)
         shutil.copystat(aside, paths.DATA)

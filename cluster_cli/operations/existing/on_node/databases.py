@@ -138,7 +138,7 @@ def report() -> "dict[str, object]":
     """Return the state of the data directory, as described above."""
     directory = data_directory()
     state: dict[str, object] = {"directory": str(directory), "free": free(directory)}
-    state["mounted"] = os.path.ismount(directory)
+    state["mounted"] = run("mountpoint", "-q", str(directory))[0] == 0
     if any((directory / name).exists() for name in UNFINISHED):  # the next copy replaces this data
         return state | {"free": free(directory) + size(directory)}
     if not (directory / "mysql").is_dir():

@@ -4,6 +4,7 @@ import contextlib
 import glob
 import os
 import shutil
+import subprocess
 import time
 
 DATA = "/var/lib/mysql"
@@ -32,6 +33,11 @@ def has_orphaned_tables():
     return not explained and bool(glob.glob(os.path.join(DATA, "*", "*.ibd")))
 
 
+def is_mount_point(path):
+    """Return whether a path is a mount point. `os.path.ismount` misses bind mounts within one file system."""
+    return os.path.ismount(path) or subprocess.run(["mountpoint", "-q", path], check=False).returncode == 0
+
+
 def set_aside():
     """Rename the data directory and create an empty one. Return the new path of the old data.
 
@@ -39,7 +45,7 @@ def set_aside():
     ignore that directory (ignore_db_dirs and cpat in the configuration).
     """
     data, now = os.path.realpath(DATA), time.strftime("%Y%m%dT%H%M%S")
-    if not os.path.ismount(data):
+    if not is_mount_point(data):
         kept = f"{data}.before-{now}"
         os.rename(data, kept)
         os.mkdir(data)
@@ -55,7 +61,7 @@ def set_aside():
 def restore_data(kept):
     """Restore data that was set aside. Data that a server created since then is deleted."""
     data = os.path.realpath(DATA)
-    if not os.path.ismount(data):
+    if not is_mount_point(data):
         shutil.rmtree(data)
         os.rename(kept, data)
         return
