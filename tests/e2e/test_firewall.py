@@ -16,7 +16,7 @@ from .conftest import Stack
 from .support.command import CHECKOUT, Done, cluster, wait_for
 from .support.data_tier import only_in_drills
 from .support.scan import EVERY_TCP_PORT, SOME_UDP_PORTS, Scanner, declared, open_ports
-from .support.small_lab import ADDRESSES, VIP
+from .support.small_lab import ADDRESSES, NETWORK, VIP
 
 NODES = {name: Scanner(IPv4Address(address), name) for name, address in ADDRESSES.items()}
 STRANGER = Scanner(IPv4Address("10.89.65.200"))
@@ -292,11 +292,11 @@ def test_up_continues_after_an_unconfirmed_run(lab: Stack) -> None:
 
 
 def test_an_excluded_control_machine_is_refused_before_a_change(lab: Stack, tmp_path: Path) -> None:
-    """The topology treats the lab's nodes as existing machines. `operators` excludes the control machine."""
+    """The topology lists the lab's nodes as existing machines, and `operators` lacks the control machine."""
     key = lab.workspace.paths.operator_key
     nodes = "".join(f"  {name}: {{address: {address}}}\n" for name, address in ADDRESSES.items())
     (tmp_path / "topology.yml").write_text(
-        "name: e2e-firewall-outside\nnetwork: {subnet: 10.89.65.0/24}\n"
+        f"name: e2e-firewall-outside\nnetwork: {{subnet: {NETWORK}.0/24}}\n"
         f"ssh: {{user: admin, key: {key}}}\nfirewall: {{operators: [192.0.2.0/28]}}\nnodes:\n{nodes}"
     )
     was = {node: table(lab, node) for node in NODES}

@@ -37,7 +37,7 @@ def existing(stack: Stack, tmp_path: Path) -> Path:
     key = stack.workspace.paths.operator_key
     (tmp_path / "topology.yml").write_text(
         f"name: {re.sub('[^a-z0-9]+', '-', tmp_path.name.lower()).strip('-')}\n"
-        "network: {subnet: 10.89.62.0/24}\n"
+        f"network: {{subnet: {stack.workspace.topology.network.subnet}}}\n"
         f"ssh: {{user: admin, key: {key}}}\n"
         "nodes:\n  web1: {address: 10.89.62.21}\n  web2: {address: 10.89.62.22}\n"
     )

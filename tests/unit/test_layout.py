@@ -22,9 +22,9 @@ PARTS = (
     "molecule/{role}/molecule.yml",
     "tests/testinfra/{role}/test_{role}.py",
 )
-TRIED_WITH = {  # a separate scenario would take a minute
-    "nfs_ganesha": "glusterfs",  # it serves what that role shares
-    "share_mounts": "glusterfs",  # it mounts what that role shares
+TESTED_IN_SCENARIO = {  # roles that another role's scenario tests, which saves a minute each
+    "nfs_ganesha": "glusterfs",  # it exports the GlusterFS volumes
+    "share_mounts": "glusterfs",  # it mounts the GlusterFS volumes
     "blackbox_exporter": "prometheus",  # only Prometheus uses it
     "spare": "replication",  # a spare node has hardly any software
     "standby": "backup",  # it uses the same nodes
@@ -35,7 +35,7 @@ TRIED_END_TO_END = {"sites": "tests/e2e/test_sites.py"}  # only `cluster up` mak
 @pytest.mark.parametrize("part", PARTS)
 @pytest.mark.parametrize("role", ROLES)
 def test_every_role_has_its_parts(role: str, part: str) -> None:
-    path = ROOT / part.format(role=TRIED_WITH.get(role, role) if part.startswith("molecule") else role)
+    path = ROOT / part.format(role=TESTED_IN_SCENARIO.get(role, role) if part.startswith("molecule") else role)
     if part.startswith("molecule") and role in TRIED_END_TO_END:
         path = ROOT / TRIED_END_TO_END[role]
     assert path.is_file(), f"{path.relative_to(ROOT)} is missing"
@@ -46,7 +46,7 @@ def test_every_role_belongs_to_a_stage() -> None:
     assert {path.name for path in (ROOT / "roles").iterdir() if path.is_dir()} == set(ROLES)
 
 
-@pytest.mark.parametrize(("role", "scenario"), TRIED_WITH.items())
+@pytest.mark.parametrize(("role", "scenario"), TESTED_IN_SCENARIO.items())
 def test_a_role_without_its_own_scenario_is_tested_in_another_scenario(role: str, scenario: str) -> None:
     for name, words in (
         ("prepare", f"role: {role}"),
@@ -78,7 +78,8 @@ def test_roles_have_no_handlers() -> None:
 def lab_subnets() -> list[tuple[IPv4Network, str]]:
     """Return the subnets of all labs in the repository, and the files that name them."""
     texts = [*ROOT.glob("inventories/*/topology.yml"), *ROOT.glob("molecule/*/topology.yml")]
-    files = {path: path.read_text() for path in (*texts, *ROOT.glob("tests/*/*.py")) if path.parent != HERE}
+    texts += [*ROOT.glob("tests/*/*.py"), *ROOT.glob("tests/e2e/support/*.*")]
+    files = {path: path.read_text() for path in texts if path.parent != HERE}
     return [
         (IPv4Network(subnet), str(path.relative_to(ROOT)))
         for path, text in sorted(files.items())
