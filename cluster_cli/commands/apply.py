@@ -49,12 +49,12 @@ def apply(workspace: Workspace, consent: Consent, request: Request) -> tuple[Run
     from cluster_cli.render.playbooks import with_playbooks
     from cluster_cli.render.stages import selected_stages
     from cluster_cli.runs.run import recorded
-    from cluster_cli.services.backup.own_files import copy_nodes
+    from cluster_cli.services.backup.own_files import extra_copy_nodes
 
     inventory = with_playbooks(workspace.render(), workspace.topology)
     stages = selected_stages(set(inventory.groups()), request.only, workspace.stages)
     verifying = request.verifying and not lab_alone(request.only)
-    copies = bool(copy_nodes(workspace.topology)) and not request.only
+    copies = bool(extra_copy_nodes(workspace.topology)) and not request.only
     names = planned(stages, lab=workspace.topology.is_lab, verifying=verifying, copies=copies)
     groups = {stage.name: [h.name for role in stage.roles for h in inventory.group(role)] for stage in stages}
     arguments: dict[str, object] = {"nodes": request.nodes, "only": request.only, "verify": verifying}

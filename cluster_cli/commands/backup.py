@@ -126,7 +126,7 @@ def dump(
         click.echo(result.as_json())
     else:
         click.echo(result)
-        click.echo(f"next: to load it, replacing existing tables: {result.load}", err=True)
+        click.echo(f"next: load it (this replaces existing tables): {result.load}", err=True)
 
 
 @command.command(short_help="Print the recovery sheet: the keys that decrypt the backups.")
@@ -166,7 +166,7 @@ def keys(context: click.Context, cluster: Path, confirmed: bool, target: Path | 
     from cluster_cli.render.workspace import Workspace, command_line
     from cluster_cli.runs.run import noted
 
-    if bool(target) > confirmed or (saved and confirmed):
+    if (target and not confirmed) or (saved and confirmed):
         raise click.UsageError("use --print, with or without --to FILE, or use --check FILE")
     workspace = Workspace.open(cluster)
     nodes = ", ".join(host.name for host in copy_hosts(workspace))
@@ -178,7 +178,7 @@ def keys(context: click.Context, cluster: Path, confirmed: bool, target: Path | 
         click.echo("\n".join(faults) or f"the keys are correct, and open the backups on {nodes}")
         context.exit(int(Exit.FAILED if faults else Exit.OK))
     if not confirmed:
-        click.echo(f"--print prints the keys of the backups on {nodes}, and how to restore with them")
+        click.echo(f"the backups are on {nodes}; add --print to see their keys and how to restore with them")
         again = command_line(workspace, "backup keys --print")
         click.echo(f"next: {again}, when nobody else can see the terminal", err=True)
         return

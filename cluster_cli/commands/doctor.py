@@ -16,8 +16,8 @@ from cluster_cli.commands.options import cluster_argument_if_any, output_option
 def command(context: click.Context, cluster: Path | None, engine: str | None, output: str) -> None:
     """Check this machine: Python, Ansible, SSH, the container engine, kernel limits and disk space.
 
-    Without CLUSTER, the command also checks that this machine can run a lab (a cluster of containers). If your
-    cluster runs on existing machines, pass it as CLUSTER to skip the checks for a lab.
+    The command also checks that this machine can run a lab (a cluster of containers). To skip these checks, pass
+    a CLUSTER that runs on existing machines.
     The exit code is 1 if a check failed; the output says how to fix each failure.
     """
     from cluster_cli.base.errors import Exit

@@ -39,8 +39,8 @@ from cluster_cli.base.topology_file import FILE_NAME
     "--recovery-sheet",
     "sheet",
     type=click.Path(exists=True, dir_okay=False, path_type=Path),
-    help="With --from: the file that `cluster backup keys --print --to FILE` wrote. Default: ask for the recovery "
-    "key.",
+    help="With --from: the file that `cluster backup keys --print --to FILE` wrote. Without it, you are "
+    "asked for the key that decrypts the secrets.",
 )
 @click.option(
     "--ssh-key",

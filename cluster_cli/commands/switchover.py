@@ -12,7 +12,7 @@ from cluster_cli.commands.database_options import database_argument, operation_o
 @click.option("--to", metavar="NODE", help="The node that will take the writes. Default: the most suitable one.")
 @operation_options
 def command(database: str | None, to: str | None, **rest: Any) -> None:
-    """Move the writes of DATABASE, or of a cache, to another node, without losing any data.
+    """Let another node take the writes, without losing any data. DATABASE can also be a cache.
 
     The new node takes writes only after it has all data of the old one. If that is
     not possible, nothing changes and the command says why. Clients lose their

@@ -231,7 +231,9 @@ def rebuild_cluster(
     names = planned(stages, lab=workspace.topology.is_lab, verifying=False)
     names.insert(names.index(CONTACT) + 1, rebuild.STAGE)
     with recorded(workspace, "up", names, arguments={"restore_from": store}, plain=plain, detail=detail) as run:
-        outcome = up(run, verifying=False, reached=partial(rebuild.install_repository, rebuilt), consent=consent)
+        outcome = up(
+            run, verifying=False, prepare_rebuild=partial(rebuild.install_repository, rebuilt), consent=consent
+        )
         run.code = outcome.code
     if outcome.done:
         new_sites.activate_for_restore(workspace, rebuild.repository_databases(rebuilt))

@@ -86,7 +86,7 @@ def operate(cluster: Path, request: Request, module: Operation | None = None) ->
     began = monotonic()
     with locked(live, request, plan.will) as live:
         current_plan = command.make_plan(live, **request.options)
-        refuse_other_stake(plan, current_plan, yes=request.yes)
+        refuse_changed_risk(plan, current_plan, yes=request.yes)
         command.carry_out(live, current_plan)
     click.echo(f"next: cluster {current_plan.then} {short_path(workspace)}", err=True)
     return Result(name, current_plan, round(monotonic() - began, 3))
@@ -102,8 +102,8 @@ def prepared_plan(live: Live, command: Operation, request: Request) -> Plan:
         return plan
     if request.dry:
         return replace(plan, will=f"{plan.first.will}; the next step depends on the result", stake="")
-    with locked(live, request, plan.first.will) as able:
-        plan.first.run(able)
+    with locked(live, request, plan.first.will) as locked_live:
+        plan.first.run(locked_live)
     return command.make_plan(live, **request.options)
 
 
@@ -118,10 +118,10 @@ def locked(live: Live, request: Request, title: str) -> Iterator[Live]:
         yield replace(live, tell=progress_reporter(run, request.verb), apply=role_applier(run))
 
 
-def refuse_other_stake(plan: Plan, current: Plan, *, yes: bool) -> None:
+def refuse_changed_risk(plan: Plan, current: Plan, *, yes: bool) -> None:
     """Raise ClusterError if the current plan has a different risk than the one that the user confirmed.
 
-    With `yes`, the user was not asked, so a new risk is accepted if the first plan had none.
+    With `yes`, a risk is accepted if the first plan had none. A changed risk is refused even with `yes`.
     """
     if current.stake and (current.node, current.stake) != (plan.node, plan.stake) and (plan.stake or not yes):
         why = f"the plan was: {plan.will}; now it is: {current.will}. At stake: {current.stake}"
@@ -163,7 +163,7 @@ def role_applier(run: Run) -> Apply:
 
 
 def database_name(workspace: Workspace, request: Request) -> str:
-    """Return the name of the requested database: the given one, that of the given node, or the only one."""
+    """Return the database that the user named, else the database of the given node, else the only database."""
     databases = workspace.topology.databases
     if request.database in databases:
         return str(request.database)

@@ -73,7 +73,7 @@ def change(workspace: Workspace, nodes: Sequence[str], edited: Callable[[str], s
         new = set_value(new, node, "address", address)
     topology = parsed(new, refusal)
     if others := others_changed(workspace.topology, topology, nodes):
-        why = f"{', '.join(others)} would change, too, for example because of an anchor or an automatic address"
+        why = f"{', '.join(others)} would also change, for example through a YAML anchor or an automatic address"
         raise ClusterError(refusal.what, why=why, hint=f"edit {path}, then: cluster up", code=Exit.USAGE)
     return Changed(path, old, new.replace("\n", "\r\n") if "\r\n" in old else new, topology)
 

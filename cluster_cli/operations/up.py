@@ -29,7 +29,7 @@ from cluster_cli.security.secrets.declared import needed_secrets
 from cluster_cli.security.secrets.operator_secrets import refuse_missing_secrets
 from cluster_cli.security.secrets.playbook_secrets import refuse_variables_of_roles
 from cluster_cli.security.secrets.store import Secrets
-from cluster_cli.services.backup.own_files import all_copy_nodes, copy_nodes
+from cluster_cli.services.backup.own_files import all_copy_nodes, extra_copy_nodes
 from cluster_cli.services.ntp import free_running
 
 CONTACT, VERIFY = "contact", "verify"
@@ -64,7 +64,7 @@ def up(
     nodes: Sequence[str] = (),
     verifying: bool = True,
     debug: bool = False,
-    reached: Callable[[Run, Sequence[str]], None] | None = None,
+    prepare_rebuild: Callable[[Run, Sequence[str]], None] | None = None,
     consent: Consent = NO_CONSENT,
     to_remove: Sequence[str] = (),
     full: bool = False,
@@ -79,7 +79,7 @@ def up(
         only: The stages to run. If it is empty, all are run.
         nodes: The nodes to change. If it is empty, all are changed.
         verifying: Whether to verify the nodes at the end.
-        reached: A function that is called with the reachable nodes before any role is applied.
+        prepare_rebuild: Only for a rebuild from backups. It is called with the reachable nodes before any role.
         consent: The user's permission to replace services that are in use.
         to_remove: Nodes that are no longer in the topology. They are removed after the others have taken over.
         full: Whether to apply every role, even those whose inputs have not changed since the last run.
@@ -88,7 +88,7 @@ def up(
     """
     workspace = run.workspace
     make_secrets(run)
-    if workspace.topology.is_lab or LAB in only:  # raises an error if the cluster is not a lab
+    if workspace.topology.is_lab or LAB in only:  # start_nodes refuses a cluster that is not a lab
         with run.stage(LAB, TITLES[LAB]):
             start_nodes(workspace, lambda node, text: run.emit(Step(LAB, text, node)), may_delete=may_delete)
     outcome = Outcome()
@@ -105,10 +105,11 @@ def up(
     replace_services(run, found.replaced, consent)
     if "ntp" in {stage.name for stage in stages} and (warning := free_running(workspace.topology)):
         run.emit(Step("ntp", warning, keep=True))
-    if reached:
-        reached(run, reachable)
+    is_rebuild = prepare_rebuild is not None
+    if prepare_rebuild:
+        prepare_rebuild(run, reachable)
     inventory = workspace.render()
-    work = work_of(run, inventory, found.states, full=full or reached is not None)
+    work = work_of(run, inventory, found.states, full=full or is_rebuild)
     outcome.converged = apply(run, work, stages, reachable, debug=debug)
     if outcome.converged.stopped:
         return outcome
@@ -118,7 +119,7 @@ def up(
         outcome.converged = install_certificates(run, outcome.converged, reachable)
         if outcome.converged.stopped:
             return outcome
-    if with_sites and not outcome.converged.failed and reached is None:  # a rebuild restores the data first
+    if with_sites and not outcome.converged.failed and not is_rebuild:  # a rebuild restores the data first
         fill_empty_sites(run, reachable)
     if "shares" in {stage.name for stage in stages} and not outcome.converged.failed:
         wait_for_shares(workspace, reachable)
@@ -158,7 +159,7 @@ def apply(
     """
     for name, known in work.known.items():
         if known.why:
-            run.emit(Step(EXISTING, f"all roles are applied: {known.why}", name))
+            run.emit(Step(EXISTING, f"applying all roles: {known.why}", name))
     due = work.stages(stages, nodes)
     skip(run, [stage for stage in stages if stage not in due])
     if not due:
@@ -204,7 +205,7 @@ def keep_own_files(run: Run, reachable: Sequence[str]) -> None:
     stored = [host for host in hosts if host.name in wanted]
     changed = own_files.back_up_in_stage(run, stored) if stored else not wanted and not workspace.topology.is_lab
     if changed:
-        copies.remove(host for host in hosts if host.name not in copy_nodes(workspace.topology))
+        copies.remove(host for host in hosts if host.name not in extra_copy_nodes(workspace.topology))
 
 
 def install_certificates(run: Run, before: Converged, reachable: Sequence[str]) -> Converged:

@@ -19,7 +19,7 @@ FileSet = Mapping[str, Any]  # the settings of a file set: paths that are backed
 
 
 def load() -> Settings:
-    """Return the settings that role backup wrote."""
+    """Return the settings written by the role `backup`."""
     settings: Settings = read_json(SETTINGS_FILE)
     return settings
 

@@ -13,13 +13,13 @@ from cluster_node.redis.servers import server
 from cluster_node.redis.settings import Settings
 from cluster_node.redis.site_guard import keep_data
 from cluster_node.redis.state_files import (
-    LOG,
+    APPEND_ONLY,
     SENTINEL,
     SERVER,
     current,
     followed,
     following,
-    has_log,
+    has_append_only_file,
     read_lines,
     write_lines,
 )
@@ -31,7 +31,7 @@ STARTED = "started-with-two-sites"  # this file is missing at the first start, w
 class Peer(Enum):
     """The state of another server, seen from a former primary. The values are for messages."""
 
-    NOT_AHEAD = "does not run, or has not followed this server since it started"
+    NOT_AHEAD = "does not run, or has not been a replica of this server since its own start"
     AHEAD = "is a replica of this server"
     SILENT = "runs and does not answer"
     UNREACHABLE = "is unreachable"
@@ -46,7 +46,9 @@ def choose_role(settings: Settings) -> None:
         check_site(settings, last, chosen)
     take_over(settings)
     lines = read_lines(path)
-    kept = lines if has_log(settings) else [line for line in lines if not line.startswith(LOG)]
+    kept = (
+        lines if has_append_only_file(settings) else [line for line in lines if not line.startswith(APPEND_ONLY)]
+    )
     wanted = following(kept, settings, chosen)
     if wanted != lines:
         write_lines(settings, path, wanted)

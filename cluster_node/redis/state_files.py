@@ -15,7 +15,7 @@ from cluster_node.redis.settings import Settings
 
 SERVER, SENTINEL = "server.conf", "sentinel.conf"
 SNAPSHOT, LOG_FOLDER = "dump.rdb", "appendonlydir"  # the data
-LOG = "appendonly "  # begins the line that says whether the server reads an append-only log
+APPEND_ONLY = "appendonly "  # begins the line that says whether the server reads an append-only log
 # The directives in which Sentinel records its state.
 RECORDED = ("myid", "monitor", "config-epoch", "leader-epoch", "current-epoch", "known-replica", "known-sentinel")
 
@@ -25,7 +25,7 @@ def read_lines(path: Path) -> list[str]:
     return path.read_text(encoding="utf-8").splitlines() if path.exists() else []
 
 
-def has_log(settings: Settings) -> bool:
+def has_append_only_file(settings: Settings) -> bool:
     """Return whether a complete append-only log exists. A server starts empty if its expected log is missing."""
     folder = Path(settings.state)
     return any((folder / LOG_FOLDER).glob("*.manifest")) or (folder / "appendonly.aof").exists()  # before Redis 7
@@ -42,7 +42,7 @@ def write_lines(settings: Settings, path: Path, lines: Iterable[str]) -> None:
 
 def following(lines: Sequence[str], settings: Settings, primary: str) -> list[str]:
     """Return the configuration lines that make the server follow `primary`, unless it is the primary itself."""
-    kept = [line for line in lines if line.startswith(LOG)]
+    kept = [line for line in lines if line.startswith(APPEND_ONLY)]
     return kept if primary == settings.address else [*kept, f"replicaof {primary} {settings.port}"]
 
 

@@ -1,5 +1,5 @@
-# A primary with a replica, and two backup nodes. The first keeps backups in a directory and is also a standby. The second
-# keeps them in a bucket of the S3 store on s3.
+# A primary with a replica, and two backup nodes. bak1 keeps backups in a directory and is also a standby. bak2 keeps them in
+# an S3 bucket on the node s3.
 name: m-backup
 provider: podman
 network: {subnet: 10.89.145.128/25}

@@ -1,7 +1,8 @@
 """Replace the data of a site with a copy from the active site.
 
-One node, the "seed", receives the copy while its server keeps running. After that, the site's servers are stopped,
-and their data is moved aside. The other nodes get the data from the seed.
+One node, the "seed", receives the copy while its server keeps running. Then all servers of the receiving site
+are stopped, and their data is moved aside. The other nodes get the data from the seed. During a copy,
+the nodes keep a note with the name of the seed and the start time.
 """
 
 import time
@@ -22,21 +23,21 @@ FOLLOW_SECONDS = 60.0
 
 
 def copy_site(live: Live, reports: Reports, *, afresh: bool = False) -> None:
-    """Copy the data of the active site to all nodes of the site `live`, or finish an interrupted copy."""
+    """Copy the data of the active site to the passive site `live`, or finish an interrupted copy."""
     seed = replace_data(live, reports, afresh=afresh)
     live.tell(seed, "sends the data to the other nodes")
     live.apply(live.database.voters, {})
     if live.name in backed_up(live.workspace.topology):
         start_full_backups(live)
     for node in live.database.standby:
-        live.tell("", f"its standby needs the new data too: cluster rejoin {node} {live.name}")
+        live.tell("", f"the standby on {node} needs the new data too: cluster rejoin {node} {live.name}")
 
 
 def replace_data(live: Live, reports: Reports, *, afresh: bool = False) -> str:
     """Start one node with the data of the active site, and return that node.
 
-    An interrupted copy is continued, unless `afresh` is set or its seed has been replaced. Nodes that do not run
-    cluster-sites.service are left out: they are new, and have no data.
+    An interrupted copy is continued. It starts over if `afresh` is set, or if the seed node has been rebuilt.
+    Nodes that do not run cluster-sites.service are left out: they are new, and have no data.
     """
     nodes, notes = [node for node in live.nodes if node in reports.states], reports.notes_at(live.nodes)
     seed = next((node for node, note in notes.items() if note["seed"] == node and not afresh), None)
@@ -50,7 +51,7 @@ def replace_data(live: Live, reports: Reports, *, afresh: bool = False) -> str:
 
 
 def fetch(live: Live, reports: Reports, seed: str) -> None:
-    """Send the seed a copy from the active site's last member, which is the least likely to take the writes."""
+    """Copy the data to the seed from the active site's least preferred node, which rarely takes the writes."""
     active = reports.record.active
     members = preferred([state for state in reports.at(active) if state.member and state.owns_history])
     if not members:
@@ -97,4 +98,4 @@ def wait_until_following(live: Live, reports: Reports) -> None:
         why = f"{reports.problem(live.name) or 'replication does not start'}:"
         hint = f"cluster logs -s cluster-sites; then again: cluster site rejoin {live.name}"
         raise refused(f"{live.name} does not follow {active}", why, hint, evidence(reports))
-    live.tell("", f"{live.name} follows {active}")
+    live.tell("", f"{live.name} follows {active}{'' if follows(reports) else ', but is still catching up'}")

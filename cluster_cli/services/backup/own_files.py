@@ -17,7 +17,7 @@ QUESTION = f"ls {FOLDER} 2>/dev/null | tail -n 1"
 MISSING = "no node has a copy yet; cluster up stores it"
 
 
-def copy_nodes(topology: Topology) -> tuple[str, ...]:
+def extra_copy_nodes(topology: Topology) -> tuple[str, ...]:
     """Return the nodes other than backup nodes that keep a copy."""
     if topology.own_files.nodes is not None:
         return topology.own_files.nodes
@@ -25,8 +25,8 @@ def copy_nodes(topology: Topology) -> tuple[str, ...]:
 
 
 def all_copy_nodes(topology: Topology) -> tuple[str, ...]:
-    """Return all nodes that keep a copy: the backup nodes, and the nodes from `copy_nodes`."""
-    return (*(topology.backup.nodes if topology.backup else ()), *copy_nodes(topology))
+    """Return all nodes that keep a copy: the backup nodes, and the nodes from `extra_copy_nodes`."""
+    return (*(topology.backup.nodes if topology.backup else ()), *extra_copy_nodes(topology))
 
 
 def backup_nodes_are_not_listed(topology: Topology) -> Iterator[Problem]:
@@ -38,14 +38,16 @@ def backup_nodes_are_not_listed(topology: Topology) -> Iterator[Problem]:
 
 
 def questions(topology: Topology, host: Host) -> dict[str, str]:
-    """Return the shell command that prints the newest copy, for the nodes from `copy_nodes`."""
-    return {"own_files": QUESTION} if host.name in copy_nodes(topology) else {}
+    """Return the shell command that prints the newest copy, for the nodes from `extra_copy_nodes`."""
+    return {"own_files": QUESTION} if host.name in extra_copy_nodes(topology) else {}
 
 
 def described(answers: Answers) -> dict[str, Any]:
     """Return the ID of the newest copy on each node; None for a node that has no copy or does not answer."""
     outcomes = answers.to("own_files")
-    names = {node: outcomes[node].stdout.strip() for node in copy_nodes(answers.topology) if node in outcomes}
+    names = {
+        node: outcomes[node].stdout.strip() for node in extra_copy_nodes(answers.topology) if node in outcomes
+    }
     return {node: name.partition(".")[0] or None for node, name in names.items()}
 
 

@@ -7,7 +7,7 @@ from typing import Any, NamedTuple
 from cluster_cli.topology.databases import Database
 
 ZONE = "default_time_zone"
-ZONES = "tzdata"  # the package with time zones
+TIME_ZONE_PACKAGE = "tzdata"  # the package with time zones
 OFFSET = re.compile(r"system|[+-]\d{1,2}:\d{2}", re.IGNORECASE)
 # Variables whose values are YES and NO. All other boolean variables need ON or OFF, because the server would read
 # `yes` as OFF.

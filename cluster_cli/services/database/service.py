@@ -1,4 +1,4 @@
-"""Databases: MariaDB and MySQL, in groups or with a primary and replicas."""
+"""Databases: MariaDB and MySQL, with Galera, Group Replication, or a primary and replicas."""
 
 from collections.abc import Iterator
 
@@ -14,7 +14,7 @@ from cluster_cli.services.database.members import members
 from cluster_cli.services.database.replication import replication_vars
 from cluster_cli.services.database.rules import RULES
 from cluster_cli.services.database.secrets import SECRETS
-from cluster_cli.services.database.server_options import ZONES
+from cluster_cli.services.database.server_options import TIME_ZONE_PACKAGE
 from cluster_cli.services.database.status import STATUS
 from cluster_cli.services.database.variables import doorbell_vars, spare_vars
 from cluster_cli.topology import by_node
@@ -22,21 +22,24 @@ from cluster_cli.topology.model import Topology
 
 MARIADB, MYSQL = ("mariadb-backup", "mariadb-client", "mariadb-server"), ("mysql-client", "mysql-server")
 CLIENT = "python3-pymysql"
-REPLICATION = {"mariadb": (*MARIADB, CLIENT, "socat", ZONES), "mysql": (*MYSQL, CLIENT, ZONES)}
-ROOM = "cluster-room"  # the unit that stops a database server before its disk is full
+REPLICATION = {
+    "mariadb": (*MARIADB, CLIENT, "socat", TIME_ZONE_PACKAGE),
+    "mysql": (*MYSQL, CLIENT, TIME_ZONE_PACKAGE),
+}
+DISK_GUARD = "cluster-room"  # the unit that stops a database server before its disk is full
 
 
 def on_node(cluster: Cluster, node: str) -> Iterator[Role]:
-    """Yield the roles of the database servers, and role doorbell, which answers load balancers' health checks."""
+    """Yield a node's database roles, including `doorbell`, which answers the load balancers' health checks."""
     topology = cluster.topology
     if found := spare_vars(topology, node):
         yield Role("spare", found)
     if found := galera_vars(topology, node):
-        yield Role("galera", found, ("galera-4", *MARIADB, "socat", ZONES), ("mariadb", ROOM))
+        yield Role("galera", found, ("galera-4", *MARIADB, "socat", TIME_ZONE_PACKAGE), ("mariadb", DISK_GUARD))
     if found := garbd_vars(topology, node):
         yield Role("garbd", found, ("galera-arbitrator-4",), ("garb",))
     if found := group_replication_vars(topology, node):
-        yield Role("group_replication", found, (*MYSQL, CLIENT, ZONES), ("mysql", ROOM))
+        yield Role("group_replication", found, (*MYSQL, CLIENT, TIME_ZONE_PACKAGE), ("mysql", DISK_GUARD))
     if found := replication_vars(topology, node):
         engine = found["replication_engine"]
         yield Role("replication", found, REPLICATION[engine], (engine,))

@@ -6,7 +6,7 @@ from typing import Any
 from cluster_cli.contract.certificate_files import AUTHORITY, BACKUP, folder
 from cluster_cli.contract.secret_names import database_account
 from cluster_cli.contract.service import Cluster, Role, Service
-from cluster_cli.services.database.server_options import ZONES, server_options
+from cluster_cli.services.database.server_options import TIME_ZONE_PACKAGE, server_options
 from cluster_cli.topology.addresses import cluster_addresses
 from cluster_cli.topology.backup import SOURCE_PORT
 from cluster_cli.topology.database_copies import standby_databases
@@ -53,7 +53,7 @@ def on_node(cluster: Cluster, node: str) -> Iterator[Role]:
     """Yield the role for nodes that are standbys."""
     if found := standby_vars(cluster.topology, node):
         names = [each["name"] for each in found["standby_databases"]]
-        packages = ("mariadb-backup", "mariadb-client", "mariadb-server", "python3-pymysql", ZONES)
+        packages = ("mariadb-backup", "mariadb-client", "mariadb-server", "python3-pymysql", TIME_ZONE_PACKAGE)
         units = tuple(f"{unit}@{name}" for name in names for unit in ("mariadb", "cluster-standby"))
         yield Role("standby", found, packages, units, tuple(METRICS.format(name) for name in names))
 

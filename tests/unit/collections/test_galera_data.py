@@ -1,4 +1,4 @@
-"""Setting the data of a Galera node aside, inside a mount point."""
+"""Moving a Galera node's old data away if its data directory is a mount point."""
 
 import os
 from collections.abc import Callable

@@ -266,6 +266,6 @@ def test_the_node_with_existing_databases_becomes_the_primary() -> None:
 
 
 def test_existing_databases_are_never_replaced() -> None:
-    """This holds whether the other data is on a second existing server or in the cluster's own database."""
+    """The plan is refused if two nodes have data of their own, or if one has and the cluster has data too."""
     assert "db2 and db3 have databases" in plan({"db1": BLANK, "db2": IN_USE, "db3": IN_USE}, MEMBERS).refused
     assert "db3 has databases" in plan({"db1": primary(), "db2": replica(), "db3": IN_USE}, MEMBERS).refused

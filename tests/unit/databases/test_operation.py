@@ -13,7 +13,7 @@ from cluster_cli.base.haproxy import table_server
 from cluster_cli.base.outcome import Outcome
 from cluster_cli.databases import failover, operation, recover, switchover
 from cluster_cli.databases.live import Live
-from cluster_cli.databases.operation import Request, database_name, refuse_other_stake
+from cluster_cli.databases.operation import Request, database_name, refuse_changed_risk
 from cluster_cli.databases.plan import Plan
 from cluster_cli.nodes.ssh import Answer
 from cluster_cli.render.load import parse
@@ -134,7 +134,7 @@ def test_the_stick_table_names_the_node_for_writes() -> None:
 )
 def test_only_a_confirmed_loss_is_accepted(shown: str, current: str, yes: bool, refused: bool) -> None:
     with pytest.raises(ClusterError, match="since the plan was shown") if refused else nullcontext():
-        refuse_other_stake(Plan("db3", "follow", stake=shown), Plan("db3", "copy", stake=current), yes=yes)
+        refuse_changed_risk(Plan("db3", "follow", stake=shown), Plan("db3", "copy", stake=current), yes=yes)
 
 
 def test_galera_needs_no_failover_command() -> None:

@@ -1,4 +1,4 @@
-"""Snapshots of services are tested by the program of the service."""
+"""The restore test of a snapshot is run by the service's own program, such as `redis.snapshots`."""
 
 import json
 from typing import Any
@@ -37,7 +37,7 @@ def prove(repository: FakeRepository, monkeypatch: pytest.MonkeyPatch, answer: A
     return snapshot_proof.prove({}, SNAPSHOTS, repository)
 
 
-def test_a_tested_snapshot_stays_until_the_next_one_passes(
+def test_the_last_tested_snapshot_does_not_expire(
     copy: Backup, repository: FakeRepository, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     found = prove(repository, monkeypatch, {"entries": 3, "compared": 2})

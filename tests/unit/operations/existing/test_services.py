@@ -62,7 +62,7 @@ def found(tmp_path: Path) -> Found:
 
 
 def test_nothing_is_replaced_on_a_newly_installed_machine(found: Found) -> None:
-    """SSH, clients and Debian's time service need no consent."""
+    """SSH, DHCP and DNS clients, and Debian's time service need no consent."""
     sockets = [socket(22, "ssh"), socket(5355, "systemd-resolved"), socket(68, "dhclient", protocol="udp")]
     assert not found("lb", sockets=sockets, units={"systemd-timesyncd": True})
 
@@ -113,7 +113,7 @@ def test_consent_is_remembered(found: Found) -> None:
 
 
 def test_replaced_time_settings_need_no_consent(found: Found) -> None:
-    """Machines often come with other time servers, so scripts continue without consent."""
+    """Machines often come with other time servers, so replacing them needs no consent."""
     (only,) = found("lb", configs={"chrony": "/etc/chrony/chrony.conf"}, units={"chrony": True})
     assert not only.asks
     require(Consent(), [only])

@@ -8,7 +8,7 @@ RIGHTS = {"read": READ, "write": WRITE, "owner": OWNER}
 DOORBELL = "cluster-doorbell"  # account of the health check service; it can read the server's state, but no tables
 ACCOUNT = {
     "name": {"type": "str", "required": True},
-    "secret": {"type": "str", "no_log": False},
+    "secret": {"type": "str", "no_log": False},  # the name of the secret, not its value
     "passwords": {"type": "list", "elements": "str", "required": True, "no_log": True},
     "schemas": {"type": "list", "elements": "str", "required": True},
     "rights": {"type": "str", "choices": list(RIGHTS), "required": True},
@@ -16,7 +16,7 @@ ACCOUNT = {
 ARGUMENTS = {
     "schemas": {"type": "list", "elements": "str", "default": []},
     "accounts": {"type": "list", "elements": "dict", "default": [], "options": ACCOUNT},
-    "watcher": {"type": "str", "default": ""},
+    "watcher": {"type": "str", "default": ""},  # the name of the account for monitoring
 }
 
 
