@@ -35,8 +35,8 @@ USUAL, LONGEST = 15, 45  # duration of a fault in seconds; it ends within a minu
     "--seconds",
     metavar="SECONDS",
     type=click.IntRange(5, LONGEST),
-    help="Duration of each fault. Default: 15, or longer if monitoring needs more time to notice the fault, or "
-    "if a node must copy its data.",
+    help="Duration of each fault. Default: 15, or longer if `slo.outage` is longer, if monitoring needs more time "
+    "to notice the fault, or if a node must copy its data.",
 )
 @click.option(
     "-n",
@@ -127,7 +127,8 @@ def command(
     chosen = catalogue.chosen(known, names, number, seed)
     refuse(chosen, force=force)
     copies = any(each.fault.needs_copy for each in chosen)
-    needed = max(USUAL, *(shortest(workspace.topology, each.fault) for each in chosen))
+    allowed_outage = workspace.topology.slo.outage // 1000  # the objective is in milliseconds
+    needed = max(USUAL, allowed_outage, *(shortest(workspace.topology, each.fault) for each in chosen))
     duration = seconds or (LONGEST if copies else min(LONGEST, needed))
     settings = Settings(duration, Random(seed), host, node)
     if copies or not force:

@@ -35,11 +35,14 @@ class DrillTarget:
         data: The directory with the service's data; empty if it writes none.
         copies_data: Whether a node that has lost this data fetches a new copy without an operator, while at
             least two other nodes keep the data.
+        relays_messages: Whether two nodes that cannot reach each other keep working through a third one.
         configuration: The configuration file, which a drill can corrupt; empty if there is none.
         certificate: The name of the certificate that clients verify; empty if there is none.
         job: The systemd unit of a job that a drill can start and kill, such as a backup; empty if there is none.
         key: The file with the key that the job needs; empty if there is none.
         repository: By node, the directory of the restic repository to which the job writes.
+        bucket_key: The file with the access key of the bucket; empty unless all nodes write to a bucket.
+        bucket_authority: The file with the authority of the bucket's certificate; empty unless all nodes have one.
     """
 
     name: str
@@ -52,11 +55,19 @@ class DrillTarget:
     clients_wait: bool = False
     data: str = ""
     copies_data: bool = False
+    relays_messages: bool = False
     configuration: str = ""
     certificate: str = ""
     job: str = ""
     key: str = ""
     repository: Mapping[str, str] = field(default_factory=dict, hash=False)
+    bucket_key: str = ""
+    bucket_authority: str = ""
+
+    @property
+    def kind(self) -> str:
+        """Return the kind of service, for example "database"."""
+        return self.name.partition("/")[0]
 
     @property
     def nodes(self) -> tuple[str, ...]:

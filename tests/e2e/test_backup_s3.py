@@ -26,6 +26,7 @@ from .support.backup_points import check_random_restores
 from .support.backup_shop import Shop
 from .support.command import CLUSTER, cluster, wait_for
 from .support.data_tier import only_in_drills
+from .support.drills import drill, meet_the_objectives
 from .support.object_store import BUCKET, ENDPOINT, ObjectStore, standing
 
 TOPOLOGY = f"""
@@ -171,6 +172,12 @@ def test_backups_are_stored_in_the_bucket(shop: Shop, site: Site) -> None:
     assert site.store.objects() > len(kinds)
     assert backups.stack.on("bak1", "ls -A /srv") == ""
     backups.stack.settle(PATIENCE)
+
+
+def test_the_drills_of_a_bucket_pass(lab: Stack) -> None:
+    """Each of the three drills takes half a minute."""
+    names = "backup/main/bucket-key-wrong", "backup/main/bucket-untrusted", "backup/site/bucket-key-wrong"
+    meet_the_objectives(drill(lab, *names))
 
 
 @pytest.mark.parametrize("what", FAULTS)

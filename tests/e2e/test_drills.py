@@ -19,17 +19,17 @@ TOPOLOGY = """
 name: e2e-drills
 provider: podman
 network: {subnet: 10.89.178.0/24}
-nodes: {lb1: {}, lb2: {}, db1: {}, db2: {}, db3: {}, bak1: {}}
+nodes: {lb1: {}, lb2: {}, db1: {weight: 2}, db2: {}, db3: {}, bak1: {}}
 time: {servers: [lb1]}
 load_balancers:
   edge:
     nodes: [lb1, lb2]
     virtual_ips: [{address: 10.89.178.100}]
     frontends: {shop: {bind: 80, backend: shop}}
-    backends: {shop: {nodes: [db1, db2, db3], port: 80}}
+    backends: {shop: {nodes: [db1, db2, db3], port: 80, sticky: cookie}}
 web: {shop: {nodes: [db1, db2, db3]}}
 databases: {main: {nodes: [db1, db2, db3], through: edge}}
-caches: {sessions: {nodes: [db1, db2, db3], through: edge}}
+caches: {sessions: {nodes: [db1, db2, db3], through: edge, backup: true}}
 logs: {nodes: [bak1]}
 backup: {nodes: [bak1]}
 monitoring: {nodes: [lb2], interval: 5s}
@@ -37,6 +37,7 @@ monitoring: {nodes: [lb2], interval: 5s}
 # Web servers, the database and the cache share their nodes, so one of them is enough for faults of several nodes.
 FORCED = (
     "load-balancer/edge/port-blocked",
+    "load-balancer/edge/servers-cut-off",
     "load-balancer/edge/two-nodes-killed",
     "database/main/certificate-expired",
     "database/main/two-nodes-killed",
@@ -67,6 +68,12 @@ def test_a_node_without_its_data_gets_a_copy(shop: Stack) -> None:
     meet_the_objectives(drill(shop, "database/main/data-lost", "--force"))
 
 
+def test_clients_can_run_on_a_node(shop: Stack) -> None:
+    done = drill(shop, "load-balancer/edge/node-killed", "--clients-on", "db2")
+    meet_the_objectives(done)
+    assert [each["lost"] for each in done.json["drills"][0]["clients"]] == [None, 0, 0]
+
+
 def test_the_backups_are_intact_after_all_drills(shop: Stack) -> None:
     for command in ("run", "verify"):
         done = cluster("backup", command, "main", "-C", shop.folder)
@@ -82,6 +89,10 @@ def test_bench_follows_the_weights_and_hardly_any_request_fails(shop: Stack, tar
     print(target, {name: (each["per_second"], each["latency"]["99"]) for name, each in parts.items()})
     assert max(each["failed_percent"] for each in parts.values()) < 1
     assert all(abs(each["percent"] - (each["by_weight"] or each["percent"])) < 2 for each in done.json["servers"])
+    if target == "edge/shop":
+        assert [each["by_weight"] for each in done.json["servers"]] == [50, 25, 25]
+        assert (done.json["sticky"]["by"], done.json["sticky"]["moved"]) == ("cookie", 0)
+        assert done.json["sticky"]["requests"] > 100
 
 
 def test_drills_leave_nothing_behind(shop: Stack) -> None:

@@ -23,10 +23,12 @@ class Noticed:
     Attributes:
         names: The expected alerts that were pending or firing during the drill.
         missing: The reason why the drill fails because of its alerts, or "" if it does not.
+        unchecked: A note if no alert was required although the fault has some, otherwise "".
     """
 
     names: tuple[str, ...] = ()
     missing: str = ""
+    unchecked: str = ""
 
 
 def shortest(topology: Topology, fault: Fault) -> int:
@@ -49,8 +51,10 @@ def noticed(workspace: Workspace, fault: Fault, nodes: Sequence[str], began: flo
     path = f"/api/v1/query?query={quote(expression)}"
     answers = monitoring.query(workspace, "prometheus", [path], wanted="the alerts of the drill")
     found = sorted({name for answer in answers.values() if not answer.rc for name in alert_names(answer.stdout)})
-    if found or ended - began < shortest(workspace.topology, fault):
+    if found:
         return Noticed(tuple(found))
+    if ended - began < (needed := shortest(workspace.topology, fault)):
+        return Noticed(unchecked=f"alerts were not checked: monitoring needs {needed} s to notice this fault")
     return Noticed(missing=f"no alert noticed the fault: expected {' or '.join(fault.alerts)}")
 
 

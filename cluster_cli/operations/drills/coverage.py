@@ -3,35 +3,56 @@
 from collections.abc import Collection, Iterable, Iterator
 
 from cluster_cli.contract.drills import DrillTarget
+from cluster_cli.operations.drills.web_clients import allowed_interval
 from cluster_cli.topology.model import Topology
+from cluster_cli.topology.site_pairs import first_site
+
+WITHOUT_CLIENTS = ("backup", "coordination")  # drills only check the health of these kinds of services
 
 
 def is_measured(
     topology: Topology, target: DrillTarget, clients: Iterable[str], unmeasured: Collection[str]
 ) -> bool:
-    """Return whether at least one test client of the service was measured.
-
-    The result is also true for a service that has no test clients, for example a coordination service.
-    """
-    own = set(clients_of(topology, target, clients))
-    return not own or bool(own - set(unmeasured))
+    """Return whether at least one test client of the service was measured, or the service never has any."""
+    return target.kind in WITHOUT_CLIENTS or bool(set(clients_of(topology, target, clients)) - set(unmeasured))
 
 
 def clients_of(topology: Topology, target: DrillTarget, clients: Iterable[str]) -> Iterator[str]:
     """Yield the clients that use a service, directly or through a load balancer."""
-    kind, _, name = target.name.partition("/")
-    beginnings = {
-        "load-balancer": (f"{name}/",),
-        "virtual-ips": (f"{name}/",),
-        "logs": ("records of ",),
-        "web": (f"{target.name} ", *(f"{each}/" for each in balancers_of(topology, target))),
-    }.get(kind, (f"{kind} {name} ",))
-    return (client for client in clients if f"{client} ".startswith(beginnings))
+    wanted = tuple(prefixes(topology, target))
+    return (client for client in clients if f"{client} ".startswith(wanted))
 
 
-def balancers_of(topology: Topology, target: DrillTarget) -> Iterator[str]:
-    """Yield the load balancers that use the port of a service."""
+def prefixes(topology: Topology, target: DrillTarget) -> Iterable[str]:
+    """Return how the names of a service's clients begin."""
+    name = target.name.partition("/")[2]
+    match target.kind:
+        case "load-balancer" | "virtual-ips":
+            return f"{name}/", *writers_through(topology, name)
+        case "web":
+            return f"{target.name} ", *frontends_of(topology, target)
+        case "logs":
+            return ("records of ",)
+        case "database":
+            return (f"database {first_site(topology, name)} ",)
+        case _:
+            return (f"{target.kind} {name} ",)
+
+
+def writers_through(topology: Topology, balancer: str) -> Iterator[str]:
+    """Yield the prefixes of the database and cache clients that connect through a load balancer."""
+    for kind, services in (("database", topology.databases), ("cache", topology.caches)):
+        yield from (f"{kind} {name} " for name, each in services.items() if each.through == balancer)
+
+
+def frontends_of(topology: Topology, target: DrillTarget) -> Iterator[str]:
+    """Yield the prefixes of the frontend clients whose requests reach a group of web servers.
+
+    The clients request `/`, so only the default backend counts. A strict rate limit keeps them from reaching it.
+    """
     ports = {(node, target.port) for node in target.nodes}
     for name, balancer in topology.load_balancers.items():
-        if any(ports & set(backend.node_ports) for backend in balancer.backends.values()):
-            yield name
+        for key, frontend in balancer.frontends.items():
+            backend = balancer.backends.get(frontend.backend or "")
+            if backend and ports & set(backend.node_ports) and allowed_interval(balancer, frontend):
+                yield f"{name}/{key} "

@@ -1,7 +1,8 @@
 """The test clients of databases: their schema and database user, and the rows that they have written."""
 
-from collections.abc import Collection, Iterator, Sequence
+from collections.abc import Collection, Iterator
 from contextlib import contextmanager
+from functools import partial
 
 from cluster_cli.base.attempts import attempts
 from cluster_cli.base.errors import ClusterError
@@ -16,6 +17,7 @@ from cluster_cli.operations.drills.web_clients import root_certificate
 from cluster_cli.render.workspace import Workspace
 from cluster_cli.services.database.status import client_addresses
 from cluster_cli.topology.databases import DATABASE_PORT
+from cluster_cli.topology.site_pairs import pair_of
 from cluster_node.drill.rows import TABLE
 
 CATCH_UP_SECONDS = 60.0  # for replicas to receive all rows
@@ -64,20 +66,20 @@ def database_clients(
             guard.undo(f"rows of {name}", leftover)
 
 
-def rows_on_nodes(workspace: Workspace, client: str, clients: Clients) -> Sequence[set[int]]:
-    """Return the ids of the test rows on each node of a database, after replicas had time to catch up.
+def rows_on_nodes(workspace: Workspace, client: str, clients: Clients) -> dict[str, set[int] | None]:
+    """Return the ids of the test rows by node, at both sites if there are two. Wait for replicas to catch up.
 
-    Nodes that do not answer are left out, because the health check already reports them.
+    The value is None for a node whose rows cannot be read.
     """
-    name = client.removeprefix(PREFIX)
-    database = workspace.topology.databases[name]
-    live = Live(name, database, workspace)
-    nodes = [node for node in live.nodes if node not in database.delayed]
-    wanted, rows = clients.acknowledged(client), list[set[int]]()
+    name, topology = client.removeprefix(PREFIX), workspace.topology
+    pair, wanted = pair_of(topology, name), clients.acknowledged(client)
+    sites = [Live(site, topology.databases[site], workspace) for site in (pair.sites if pair else (name,))]
+    rows: dict[str, set[int] | None] = {}
     for _ in attempts(CATCH_UP_SECONDS):
-        found = live.on_all(nodes, lambda node: rows_on_node(live, node))
-        rows = [numbers for numbers in found.values() if numbers is not None]
-        if len(rows) == len(nodes) and all(wanted <= numbers for numbers in rows):
+        for live in sites:
+            nodes = [node for node in live.nodes if node not in live.database.delayed]
+            rows |= live.on_all(nodes, partial(rows_on_node, live))
+        if all(numbers is not None and wanted <= numbers for numbers in rows.values()):
             break
     return rows
 

@@ -13,7 +13,7 @@ from cluster_cli.operations.drills.clients import Clients
 from cluster_cli.operations.drills.database_clients import database_clients, rows_on_nodes
 from cluster_cli.operations.drills.guard import Guard, sentence
 from cluster_cli.operations.drills.job import job_problems, unnoticed_fault
-from cluster_cli.operations.drills.judge import Observed, judged
+from cluster_cli.operations.drills.judge import Observed, failed_checks, judged
 from cluster_cli.operations.drills.log_clients import log_clients, records_on_receivers
 from cluster_cli.operations.drills.node_fault import FaultError, ImpossibleError
 from cluster_cli.operations.drills.recoveries import recover_databases
@@ -39,10 +39,10 @@ def perform(run: Run, drill: Drill, guard: Guard, settings: Settings, *, is_last
     try:
         return judged(run, drill, observe(run, drill, guard, settings), whole=is_last)
     except FaultError as error:
-        return not_caused(run, drill, guard, error)
+        return not_caused(run, drill, guard, error, is_last=is_last)
 
 
-def not_caused(run: Run, drill: Drill, guard: Guard, error: FaultError) -> Drilled:
+def not_caused(run: Run, drill: Drill, guard: Guard, error: FaultError, *, is_last: bool) -> Drilled:
     """Return the result of a drill whose fault could not be injected.
 
     The fault may already have been injected on another node, so this also waits until the cluster is healthy.
@@ -50,12 +50,13 @@ def not_caused(run: Run, drill: Drill, guard: Guard, error: FaultError) -> Drill
     began, is_impossible = time.time(), isinstance(error, ImpossibleError)
     healthy, problems = repaired(run, drill)
     problems += guard.new_failures()
+    checks = list(failed_checks(run)) if is_last else []
     return Drilled(
         drill.name,
         drill.fault.what.format(node=error.where, unit=drill.target.unit),
         utc(began),
         moments={"healthy": None if problems else round(healthy - began, 2)},
-        reasons=[*([] if is_impossible else [sentence(error)]), *problems],
+        reasons=[*([] if is_impossible else [sentence(error)]), *problems, *checks],
         impossible=error.why if is_impossible else "",
     )
 
@@ -81,7 +82,11 @@ def observe(run: Run, drill: Drill, guard: Guard, settings: Settings) -> Observe
             healthy, problems = repaired(run, drill)
         rows = records_on_receivers(workspace, records)
         clients.include(records)
-        rows |= {each["name"]: rows_on_nodes(workspace, each["name"], clients) for each in databases}
+        for name in (each["name"] for each in databases):
+            found = rows_on_nodes(workspace, name, clients)
+            rows[name] = [numbers for numbers in found.values() if numbers is not None]
+            if unread := ", ".join(node for node, numbers in found.items() if numbers is None):
+                failed.append(f"{name}: the test rows on {unread} cannot be read, so writes may be lost")
         rows |= {each["name"]: [clients.kept(each["name"])] for each in caches}
     problems += [*failed, *guard.new_failures()]
     seen = list(changes(watch.samples, began))

@@ -1,12 +1,13 @@
 """The faults of drills. Each fault has a request that tells a program on the node how to inject it."""
 
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Collection, Mapping
 from dataclasses import dataclass
 from typing import Any
 
 from cluster_cli.contract.drills import DrillTarget
 from cluster_cli.contract.host import Host
 from cluster_cli.operations.drills.expired_certificate import expired_files
+from cluster_cli.operations.drills.web_clients import root_certificate
 from cluster_cli.render.workspace import Workspace
 
 Request = Mapping[str, Any]
@@ -20,6 +21,7 @@ LOST_PERCENT, DELAY = 20, 100  # share of lost packets, and delay in millisecond
 # --no-block, because a starting database server could wait for its peers for longer than the fault lasts
 RESTART = ["systemctl", "restart", "--no-block"]
 NONSENSE = "this line is no valid configuration {\n"
+UNKNOWN_ACCESS_KEY = "[default]\naws_access_key_id = cluster-drill\naws_secret_access_key = cluster-drill\n"
 
 
 @dataclass(frozen=True)
@@ -31,9 +33,13 @@ class Victim:
     workspace: Workspace
 
     @property
-    def others(self) -> list[str]:
-        """Return all addresses of the other nodes."""
-        hosts = (host for host in self.workspace.inventory.hosts if host.name != self.host.name)
+    def other_nodes(self) -> list[str]:
+        """Return the names of all other nodes of the cluster."""
+        return [host.name for host in self.workspace.inventory.hosts if host.name != self.host.name]
+
+    def addresses(self, nodes: Collection[str]) -> list[str]:
+        """Return all addresses of these nodes."""
+        hosts = (host for host in self.workspace.inventory.hosts if host.name in nodes)
         return sorted({address for host in hosts for address in (host.address, *host.addresses.values())})
 
 
@@ -101,7 +107,18 @@ def one_way(hook: str) -> Callable[[Victim], Request]:
 
     `hook` is the direction: "input" or "output".
     """
-    return lambda victim: {"fault": "cut", "hooks": [hook], "from": victim.others}
+    return lambda victim: {"fault": "cut", "hooks": [hook], "from": victim.addresses(victim.other_nodes)}
+
+
+def cut_link(victim: Victim) -> Request:
+    """Return the request to drop the packets between a node and one other node of its service."""
+    peer = next(node for node in victim.target.nodes if node != victim.host.name)
+    return {"fault": "cut", "from": victim.addresses([peer])}
+
+
+def cut_servers(victim: Victim) -> Request:
+    """Return the request to drop the packets between a load balancer and all nodes that are no load balancers."""
+    return {"fault": "cut", "from": victim.addresses(set(victim.other_nodes) - set(victim.target.nodes))}
 
 
 def broken_configuration(victim: Victim) -> Request:
@@ -124,12 +141,16 @@ def empty_disk(victim: Victim) -> Request:
 
 
 def backup_fault(
-    name: str, what: str, file: Callable[[Victim], str], applies: Callable[[DrillTarget], object]
+    name: str,
+    what: str,
+    file: Callable[[Victim], str],
+    applies: Callable[[DrillTarget], object],
+    text: Callable[[Victim], str] = lambda _: NONSENSE,
 ) -> Fault:
     """Return a fault in which one backup sees the wrong content in a file, or an empty directory."""
 
     def request(victim: Victim) -> Request:
-        return {"fault": "wrong-file", "path": file(victim), "text": NONSENSE, "units": [victim.target.job]}
+        return {"fault": "wrong-file", "path": file(victim), "text": text(victim), "units": [victim.target.job]}
 
     return Fault(
         name,
@@ -139,7 +160,7 @@ def backup_fault(
         only_this_service=True,
         fails_job=True,
         repeats_job=True,
-        alerts=("BackupFailed",),
+        alerts=("BackupFailed", "FilesFailed"),
     )
 
 
@@ -176,6 +197,19 @@ FAULTS = (
     Fault("node-cut-off", "{node} loses its network", lambda _: {"fault": "cut"}, alerts=SILENT),
     Fault("node-deaf", "{node} receives nothing from the other nodes", one_way("input")),
     Fault("node-mute", "{node} cannot send to the other nodes", one_way("output")),
+    Fault(
+        "link-cut",
+        "{node} cannot reach one other node of the service",
+        cut_link,
+        applies=lambda target: target.relays_messages,
+    ),
+    Fault(
+        "servers-cut-off",
+        "{node} reaches no nodes except the other load balancers",
+        cut_servers,
+        applies=lambda target: target.kind == "load-balancer",
+        needs_force="clients get errors for at least 6 s with haproxy, and during the whole fault with nginx",
+    ),
     Fault(
         "port-blocked",
         "the port of {unit} on {node} is blocked",
@@ -220,6 +254,20 @@ FAULTS = (
         "a backup on {node} gets the wrong key, and is then repeated",
         lambda victim: victim.target.key,
         applies=lambda target: target.key,
+    ),
+    backup_fault(
+        "bucket-key-wrong",
+        "a backup on {node} uses an unknown access key for its bucket, and is then repeated",
+        lambda victim: victim.target.bucket_key,
+        applies=lambda target: target.bucket_key,
+        text=lambda _: UNKNOWN_ACCESS_KEY,
+    ),
+    backup_fault(
+        "bucket-untrusted",
+        "a backup on {node} does not trust the certificate of its bucket, and is then repeated",
+        lambda victim: victim.target.bucket_authority,
+        applies=lambda target: target.bucket_authority,
+        text=lambda victim: root_certificate(victim.workspace),
     ),
     Fault(
         "data-lost",

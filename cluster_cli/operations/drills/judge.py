@@ -1,15 +1,16 @@
 """Decide whether a drill passed, from the objectives, the alerts, and the verification of the cluster."""
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 
 from cluster_cli.base.errors import ClusterError
+from cluster_cli.base.events import Step
 from cluster_cli.operations.drills.alerts import Noticed, noticed
 from cluster_cli.operations.drills.catalogue import Drill
 from cluster_cli.operations.drills.clients import Clients
 from cluster_cli.operations.drills.coverage import is_measured
 from cluster_cli.operations.drills.guard import sentence
-from cluster_cli.operations.drills.measures import measured, moments, violations
+from cluster_cli.operations.drills.measures import Measured, measured, moments, violations
 from cluster_cli.operations.drills.result import Drilled, utc
 from cluster_cli.operations.drills.watch import WRITABLE
 from cluster_cli.runs.run import Run
@@ -54,7 +55,9 @@ def judged(run: Run, drill: Drill, seen: Observed, *, whole: bool = True) -> Dri
     times = moments(seen.changes, seen.nodes[0], began, seen.ended, found)
     healthy = None if seen.problems else round(seen.healthy - began, 2)
     checks = failed_checks(run, () if whole else seen.nodes)
-    missing = [alerts.missing] if alerts.missing else []
+    missed = [*violations(topology.slo, found), *missing_takeover(drill, seen, found), *missing_copy(drill, seen)]
+    if alerts.unchecked:
+        run.emit(Step(drill.name, alerts.unchecked, keep=True))
     return Drilled(
         drill=drill.name,
         what=drill.fault.what.format(node=seen.nodes[0], unit=drill.target.unit),
@@ -65,9 +68,20 @@ def judged(run: Run, drill: Drill, seen: Observed, *, whole: bool = True) -> Dri
         unmeasured=unmeasured,
         changes=[(round(at - began, 2), name, text) for at, name, text in seen.changes],
         alerts=alerts.names,
-        reasons=[*violations(topology.slo, found), *seen.problems, *missing_copy(drill, seen), *missing, *checks],
+        reasons=[reason for reason in (failure, *missed, *seen.problems, alerts.missing, *checks) if reason],
         measured=is_measured(topology, drill.target, seen.clients.names, unmeasured),
     )
+
+
+def missing_takeover(drill: Drill, seen: Observed, clients: Iterable[Measured]) -> Iterator[str]:
+    """Yield a reason for each client that got no answer during the second half of the fault.
+
+    Such an outage may meet the objective only because the fault was short. Drills that need --force expect one.
+    """
+    seconds = seen.ended - seen.began
+    for client in () if drill.needs_force else clients:
+        if any(first < seconds / 2 and last >= seconds for first, last in client.outages):
+            yield f"{client.name}: no other node took over within the {seconds:.0f} s of the fault (--seconds)"
 
 
 def missing_copy(drill: Drill, seen: Observed) -> Iterator[str]:

@@ -7,9 +7,14 @@ from cluster_cli.operations.drills.clients import ClientSettings
 from cluster_cli.render.picture import Endpoint, endpoints
 from cluster_cli.render.workspace import Workspace
 from cluster_cli.security.certificates.cluster_certificates import tls_authority_of
+from cluster_cli.topology.load_balancers import Frontend, LoadBalancer
 from cluster_cli.topology.model import Topology
+from cluster_node.drill.web import EVERY
 
 PORTS = {"http": 80, "https": 443}
+UNIT_SECONDS = {"s": 1, "m": 60, "h": 3600}
+LIMIT_USED = 0.8  # the share of a frontend's rate limit that its clients may use
+LONGEST_INTERVAL = 0.25  # seconds; longer pauses between requests would look like outages
 
 
 def root_certificate(workspace: Workspace) -> str:
@@ -30,6 +35,7 @@ def web_clients(workspace: Workspace) -> Iterator[ClientSettings]:
         if endpoint.tls_only:  # it is a database or a cache
             continue
         url = urlsplit(endpoint.url)
+        found = frontend_of(workspace.topology, endpoint)
         yield {
             "name": f"{endpoint.name} at {url.netloc}",
             "scheme": url.scheme,
@@ -37,14 +43,33 @@ def web_clients(workspace: Workspace) -> Iterator[ClientSettings]:
             "port": url.port or PORTS[url.scheme],
             "host": requested_host(workspace.topology, endpoint),
             "root_certificate": trusted,
+            "every": (found and allowed_interval(*found)) or EVERY,
         }
+
+
+def frontend_of(topology: Topology, endpoint: Endpoint) -> tuple[LoadBalancer, Frontend] | None:
+    """Return the load balancer and the frontend of an endpoint; None if the endpoint is a web server."""
+    name, _, key = endpoint.name.partition("/")
+    balancer = topology.load_balancers.get(name)
+    return (balancer, balancer.frontends[key]) if balancer and key in balancer.frontends else None
 
 
 def requested_host(topology: Topology, endpoint: Endpoint) -> str:
     """Return the host that clients of a frontend ask for: the first name in its certificate, or its address."""
-    balancer, _, key = endpoint.name.partition("/")
-    load_balancer = topology.load_balancers.get(balancer)
-    frontend = load_balancer.frontends.get(key) if load_balancer else None
-    tls = frontend.tls if frontend else None
+    found = frontend_of(topology, endpoint)
+    tls = found[1].tls if found else None
     names = [name for name in (tls.names if tls else ()) if "*" not in name]
     return names[0] if names else str(urlsplit(endpoint.url).hostname)
+
+
+def allowed_interval(balancer: LoadBalancer, frontend: Frontend) -> float | None:
+    """Return the seconds between a client's requests that respect the frontend's rate limit.
+
+    Return None if the limit is too strict to measure outages. The load balancer then answers most requests itself.
+    """
+    if not frontend.limit:
+        return EVERY
+    requests, _, period = frontend.limit.partition("/")
+    seconds = int(period[:-1] or 1) * UNIT_SECONDS[period[-1]]
+    interval = seconds * max(1, len(balancer.virtual_ips)) / (int(requests) * LIMIT_USED)  # a client per address
+    return max(EVERY, interval) if interval <= LONGEST_INTERVAL else None

@@ -1,33 +1,35 @@
-"""The backups of databases as targets of `cluster drill`."""
+"""The backups of databases, files and snapshots as targets of `cluster drill`."""
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterator
 
 from cluster_cli.contract.drills import DrillTarget
 from cluster_cli.contract.members import Members
+from cluster_cli.services.backup.variables import file_sets
 from cluster_cli.topology.database_copies import backed_up, backup_nodes_of
 from cluster_cli.topology.model import Topology
 
 KEY = "/etc/cluster/backup.key"
+BUCKET_KEY, BUCKET_AUTHORITY = "/etc/cluster/backup-s3.ini", "/etc/cluster/backup-s3.pem"
 
 
 def drills(topology: Topology) -> Iterator[DrillTarget]:
-    """Yield the backup nodes of each database. No client needs them, so a drill may stop all of them."""
-    for name in backed_up(topology):
-        group = Members("backup", name, tuple(backup_nodes_of(topology, name)), needed=0)
-        job = f"cluster-backup@incremental:{name}.service"
+    """Yield the backup nodes of each database and file set. No client needs them, so a drill may stop them all."""
+    if not (backup := topology.backup):
+        return
+    databases = backed_up(topology)
+    jobs = dict.fromkeys(databases, "incremental") | dict.fromkeys(file_sets(topology), "files")
+    for name, job in jobs.items():
+        stores = {node: backup.store_of(node) for node in backup_nodes_of(topology, name)}
         yield DrillTarget(
             f"backup/{name}",
-            (group,),
+            (Members("backup", name, tuple(stores), needed=0),),
             unit="",
             port=0,
+            only_process=bool(databases) and name not in databases,  # the databases have the faults of the nodes
             clients_wait=True,
-            job=job,
+            job=f"cluster-backup@{job}:{name}.service",
             key=KEY,
-            repository=repositories(topology, group.nodes),
+            repository={node: store.path for node, store in stores.items() if store.s3 is None},
+            bucket_key=BUCKET_KEY if all(store.s3 for store in stores.values()) else "",
+            bucket_authority=BUCKET_AUTHORITY if all(s.s3 and s.s3.authority for s in stores.values()) else "",
         )
-
-
-def repositories(topology: Topology, nodes: Iterable[str]) -> dict[str, str]:
-    """Return the directory of each node's repository. Nodes whose repository is in a bucket are left out."""
-    stores = {node: topology.backup.store_of(node) for node in nodes} if topology.backup else {}
-    return {node: store.path for node, store in stores.items() if store.s3 is None}

@@ -27,6 +27,7 @@ def drills(topology: Topology) -> Iterator[DrillTarget]:
             not_survived={"port-blocked": UNNOTICED} if database.mode == "group_replication" else {},
             data=DATA,
             copies_data=database.mode == "galera" and len(groups[0].nodes) >= MAJORITY,
+            relays_messages=database.mode == "galera" and len(database.voters) >= MAJORITY,
             configuration=FILES[database.engine],
             certificate=certificate_name(name),
         )

@@ -36,7 +36,10 @@ def test_an_expected_alert_is_required(monkeypatch: pytest.MonkeyPatch) -> None:
     assert noticed(workspace, fault, ["a"], 100, 100 + long) == Noticed(("NodeDown",))
     answers()
     assert "expected NodeDown" in noticed(workspace, fault, ["a"], 100, 100 + long).missing
-    assert noticed(workspace, fault, ["a"], 100, 99 + long) == Noticed()  # the fault was too short
+    too_short = noticed(workspace, fault, ["a"], 100, 99 + long)
+    assert too_short == Noticed(
+        unchecked=f"alerts were not checked: monitoring needs {long} s to notice this fault"
+    )
     assert (
         noticed(workspace, BY_NAME["process-killed"], ["a"], 100, 200) == Noticed()
     )  # the process restarts at once

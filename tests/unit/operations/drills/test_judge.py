@@ -10,12 +10,12 @@ from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.operations.drills import judge, series
 from cluster_cli.operations.drills.catalogue import Drill, chosen, drills
 from cluster_cli.operations.drills.clients import Clients, Result
-from cluster_cli.operations.drills.coverage import clients_of
+from cluster_cli.operations.drills.coverage import clients_of, is_measured
 from cluster_cli.operations.drills.judge import Observed, judged
 from cluster_cli.operations.drills.result import FAILED, IMPOSSIBLE, PASSED, UNMEASURED, Drilled
 from cluster_cli.render.load import parse
 
-TOPOLOGY = parse("""
+TEXT = """
 name: shop
 provider: podman
 nodes: {lb1: {}, lb2: {}, a: {}, b: {}, c: {}}
@@ -29,7 +29,8 @@ web: {shop: {nodes: [a, b, c]}}
 databases: {main: {nodes: [a, b, c]}}
 coordination: {locks: {nodes: [a, b, c]}}
 network: {subnet: 10.89.40.0/24}
-""")
+"""
+TOPOLOGY = parse(TEXT)
 RUN: Any = SimpleNamespace(workspace=SimpleNamespace(topology=TOPOLOGY))
 SHOP, MAIN = "edge/shop at 10.89.40.100", "database main"
 
@@ -64,9 +65,41 @@ def test_an_empty_node_must_have_its_copy_before_the_fault_ends(returns_at: int,
     assert judged(RUN, known("database/main/data-lost"), replace(seen(), changes=changes)).verdict == verdict
 
 
-def test_clients_that_failed_have_measured_nothing() -> None:
+def test_a_drill_fails_if_its_clients_crashed() -> None:
     found = judged(RUN, known("database/main/node-killed"), seen(failure="killed"))
-    assert (found.verdict, found.unmeasured) == (UNMEASURED, {SHOP: "killed", MAIN: "killed"})
+    assert (found.verdict, found.unmeasured) == (FAILED, {SHOP: "killed", MAIN: "killed"})
+    assert judged(RUN, known("coordination/locks/node-killed"), seen(failure="killed")).reasons == ["killed"]
+
+
+@pytest.mark.parametrize(
+    ("name", "back_at", "verdict"),
+    [("node-killed", 104, PASSED), ("node-killed", 105.2, FAILED), ("all-nodes-killed", 105.2, PASSED)],
+)
+def test_an_outage_must_end_before_the_fault_does(name: str, back_at: float, verdict: str) -> None:
+    observed = replace(seen(), healthy=105.9)
+    observed.clients.results[:] = [each for each in observed.clients.results if each.at >= back_at]
+    assert judged(RUN, known(f"database/main/{name}"), observed).verdict == verdict
+
+
+@pytest.mark.parametrize(
+    ("frontend", "expected"),
+    [
+        ("backend: shop", [SHOP]),
+        ("backend: shop, limit: 100/10s", [SHOP]),
+        ("backend: shop, limit: 10/m", []),  # the load balancer would answer most requests itself
+        ("backend: other, routes: [{paths: [/shop], backend: shop}]", []),
+    ],
+)
+def test_web_servers_are_measured_only_by_requests_that_reach_them(frontend: str, expected: list[str]) -> None:
+    other = "backends: {other: {nodes: [a], port: 8080}, " if "other" in frontend else "backends: {"
+    topology = parse(TEXT.replace("backend: shop", frontend).replace("backends: {", other))
+    assert list(clients_of(topology, known("web/shop/node-killed").target, [SHOP, MAIN])) == expected
+
+
+def test_a_load_balancer_is_measured_by_the_database_clients_that_use_it() -> None:
+    target, through = known("load-balancer/edge/node-killed").target, "main: {through: edge, "
+    assert list(clients_of(parse(TEXT.replace("main: {", through)), target, [MAIN])) == [MAIN]
+    assert not is_measured(TOPOLOGY, target, [MAIN], ())
 
 
 def test_names_of_clients_are_compared_as_a_whole() -> None:

@@ -42,12 +42,22 @@ def test_the_cluster_must_be_healthy_even_after_an_incomplete_injection(
     monkeypatch.setattr(drill, "gather", lambda *_: {"healthy": not problems, "problems": problems})
     monkeypatch.setattr(drill, "STABLE_SECONDS", 0)
     monkeypatch.setattr(drill, "LAB_SECONDS", 0)
+    monkeypatch.setattr(drill, "failed_checks", lambda _: [])
     guard = Guard(RUN.workspace, tmp_path / "log")
     settings: Any = None
     found = drill.perform(RUN, known("database/main/network-slow"), guard, settings)
     assert found.repaired == (not problems)
     assert found.verdict == (IMPOSSIBLE if kind is ImpossibleError and not problems else FAILED)
     assert any("b does not answer" in reason for reason in found.reasons) == bool(problems)
+
+
+def test_the_cluster_is_verified_even_if_the_last_fault_is_impossible(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(drill, "repaired", lambda *_: (0.0, []))
+    monkeypatch.setattr(drill, "failed_checks", lambda _: ["a: check failed"])
+    guard: Any = SimpleNamespace(new_failures=list)
+    arguments = RUN, known("database/main/network-slow"), guard, ImpossibleError("no", where="a", why="no netem")
+    assert drill.not_caused(*arguments, is_last=False).verdict == IMPOSSIBLE
+    assert drill.not_caused(*arguments, is_last=True).reasons == ["a: check failed"]
 
 
 def test_a_node_with_the_clients_cannot_have_the_fault(monkeypatch: pytest.MonkeyPatch) -> None:
