@@ -32,9 +32,10 @@ def look() -> dict[str, Any]:
     if cluster is None:
         holds = server.has_data() and not server.INCOMPLETE.exists()
         return {"holds": holds, "votes": False, "cluster": False, "former": False}
+    is_unfinished = server.FIRST_START.exists() or server.INCOMPLETE.exists()
     return {
         "holds": server.has_data() and bool(own_entry(cluster)),
-        "votes": cluster.node == settings["node"] and not server.FIRST_START.exists(),
+        "votes": cluster.node == settings["node"] and not is_unfinished,
         "cluster": True,
         "former": bool(former_members(cluster)),
     }
@@ -76,6 +77,7 @@ def start() -> None:
     data_unit.start(server.UNIT)
     server.wait_for_majority(settings)
     server.end_first_start(settings)
+    server.INCOMPLETE.unlink(missing_ok=True)  # left by an interrupted `begin`; it marks the data as disposable
 
 
 def withdraw() -> None:

@@ -30,10 +30,12 @@ def look() -> dict[str, Any]:
         return {"holds": holds, "votes": False, "cluster": False, "former": False}
     with Client(settings, node) as cluster:
         members = ensemble.read(cluster)
-    belongs = settings["addresses"][settings["node"]] in members.values()
+    # After an interrupted `join`, the address is still listed under the node's old number.
+    belongs = members.get(server.own_number()) == settings["addresses"][settings["node"]]
+    is_unfinished = server.FIRST_START.exists() or server.INCOMPLETE.exists()
     return {
         "holds": server.has_data() and belongs,
-        "votes": node == settings["node"] and belongs and not server.FIRST_START.exists(),
+        "votes": node == settings["node"] and belongs and not is_unfinished,
         "cluster": True,
         "former": bool(former(settings, members)),
     }
@@ -80,6 +82,7 @@ def start() -> None:
     data_unit.start(server.UNIT)
     server.wait_for_majority(settings)
     server.FIRST_START.unlink(missing_ok=True)
+    server.INCOMPLETE.unlink(missing_ok=True)  # left by an interrupted `begin`; it marks the data as disposable
 
 
 def join() -> dict[str, Any]:

@@ -24,8 +24,13 @@ def some_keys(server: Client) -> list[str]:
     found, left = list[str](), ["/"]
     while left and len(found) < MOST:
         key = left.pop(random.randrange(len(left)))
+        try:
+            names = server.children(key)
+        except ZooKeeperError as error:
+            if error.code != NO_KEY:
+                raise
+            continue  # deleted in the meantime, such as a lock that was released
         found.append(key)
-        names = server.children(key)
         below = (f"{key.rstrip('/')}/{name}" for name in random.sample(names, min(len(names), MOST)))
         left += [each for each in below if each != OWN]
     return found

@@ -91,6 +91,11 @@ def retire() -> None:
     data_unit.retire(UNIT, DATA, *OTHERS, stopped=False)
 
 
+def own_number() -> int:
+    """Return the member number in this node's data; -1 if it has no data."""
+    return int(NUMBER.read_text(encoding="utf-8")) if NUMBER.exists() else -1
+
+
 def retire_if_removed() -> None:
     """Retire this member if the other members removed it. A joining member, not yet listed, is left alone."""
     try:

@@ -83,3 +83,19 @@ def test_a_change_without_an_answer_is_not_repeated(cluster: Cluster) -> None:
     with pytest.raises(EtcdError):
         membership.trim()
     assert cluster.refused == {"n1": 0}
+
+
+def test_data_is_no_longer_disposable_once_the_cluster_works(cluster, monkeypatch, tmp_path) -> None:
+    cluster.members, cluster.node = [entry(number) for number in (2, 3, 4)], "n4"
+    monkeypatch.setattr(membership, "working_member", lambda _: cluster)
+    monkeypatch.setattr(membership, "own_entry", lambda _: entry(4))
+    monkeypatch.setattr(membership.data_unit, "start", lambda _: None)
+    for name in ("has_data", "wait_for_majority", "end_first_start"):
+        monkeypatch.setattr(server, name, lambda *_: True)
+    monkeypatch.setattr(server, "INCOMPLETE", tmp_path / "incomplete")
+    server.INCOMPLETE.touch()
+    assert not membership.look()["votes"]
+    membership.start()
+    assert membership.look()["votes"]
+    monkeypatch.setattr(membership, "working_member", lambda _: None)
+    assert membership.look()["holds"]

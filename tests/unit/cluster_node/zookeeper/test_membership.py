@@ -110,3 +110,34 @@ def test_a_removed_member_stops(monkeypatch: pytest.MonkeyPatch, tmp_path: Path)
     server.FIRST_START.unlink()
     server.retire_if_removed()
     assert stopped
+
+
+@pytest.fixture
+def running(cluster: Cluster, monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> Cluster:
+    """An ensemble that lists the address of this node, which has data and runs, under the number 4."""
+    cluster.members[4] = "10.0.0.4"
+    monkeypatch.setattr(membership, "working_node", lambda _: "n4")
+    monkeypatch.setattr(membership, "Client", lambda *_: cluster)
+    monkeypatch.setattr(membership.data_unit, "start", lambda _: None)
+    monkeypatch.setattr(server, "has_data", lambda: True)
+    monkeypatch.setattr(server, "NUMBER", tmp_path / "myid")
+    monkeypatch.setattr(server, "INCOMPLETE", tmp_path / "incomplete")
+    server.NUMBER.write_text("4\n")
+    return cluster
+
+
+@pytest.mark.usefixtures("running")
+def test_a_node_whose_join_was_interrupted_is_no_member() -> None:
+    assert membership.look()["votes"]
+    server.NUMBER.write_text("5\n")
+    assert not membership.look()["holds"]
+    assert not membership.look()["votes"]
+
+
+@pytest.mark.usefixtures("running")
+def test_data_is_no_longer_disposable_once_the_ensemble_works(monkeypatch: pytest.MonkeyPatch) -> None:
+    server.INCOMPLETE.touch()
+    assert not membership.look()["votes"]
+    membership.start()
+    monkeypatch.setattr(membership, "working_node", lambda _: "")
+    assert membership.look()["holds"]
