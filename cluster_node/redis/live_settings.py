@@ -10,6 +10,7 @@ from cluster_node.redis.settings import Settings
 # Settings that name certificate files. They are always set again, because the files change while their names do
 # not.
 CERTIFICATE = ("tls-cert-file", "tls-key-file", "tls-ca-cert-file")
+MIN_REPLICAS, TOO_MANY = "min-replicas-to-write", 1000  # site_guard.py stops writes with this value
 
 
 def wanted(path: str) -> dict[str, str]:
@@ -36,7 +37,9 @@ def apply_settings(settings: Settings) -> None:
     by_name = {**wanted(settings.live), "appendonly": "yes" if settings.append_only else "no"}
     with Connection(settings.login, settings.address, settings.port) as server:
         for name, value in by_name.items():
-            if server.call("CONFIG", "GET", name)[1:] != [value]:
+            current = server.call("CONFIG", "GET", name)[1:]
+            is_fence = settings.site and name == MIN_REPLICAS and current == [str(TOO_MANY)]
+            if current != [value] and not is_fence:
                 server.call("CONFIG", "SET", name, value)
         server.call("CONFIG", "SET", *(word for name in CERTIFICATE for word in (name, by_name[name])))
         server.call("CONFIG", "REWRITE")

@@ -5,6 +5,7 @@ the site without the primary get priority 0. A primary takes writes only while i
 the Sentinels must have confirmed it within the last LEASE_SECONDS.
 """
 
+import math
 import os
 import shutil
 import time
@@ -14,7 +15,7 @@ from pathlib import Path
 from cluster_node.base.errors import RefusedError
 from cluster_node.base.site_permit import clock
 from cluster_node.redis.connection import Connection
-from cluster_node.redis.live_settings import wanted
+from cluster_node.redis.live_settings import MIN_REPLICAS, TOO_MANY, wanted
 from cluster_node.redis.saving import save
 from cluster_node.redis.sentinels import is_confirmed
 from cluster_node.redis.servers import read
@@ -24,7 +25,6 @@ from cluster_node.redis.switchover import NEVER, PREFERRED, USUAL
 
 LEASE_SECONDS, PERIOD = 10.0, 1.0
 PREFERRED_SECONDS = 60.0  # a PREFERRED priority this old was left by an interrupted command, so it is reset
-MIN_REPLICAS, TOO_MANY = "min-replicas-to-write", 1000
 
 
 class Guard:
@@ -46,12 +46,14 @@ class Guard:
         self.set_priority(server, USUAL if settings.is_at_own_site(primary) else NEVER)
         if primary != settings.address or is_confirmed(settings):
             self.confirmed_at = now
+        elif int(server.call("CONFIG", "GET", MIN_REPLICAS)[1]) == TOO_MANY:
+            self.confirmed_at = -math.inf  # a restart of this program must not renew a lease that has ended
         if clock() - self.confirmed_at < LEASE_SECONDS:
             self.allow_writes(server, is_primary=primary == settings.address)
             return
         if change(server, MIN_REPLICAS, TOO_MANY):
             print("takes no writes: no majority of the Sentinels confirms this primary", flush=True)
-        if not self.kept:  # also if an earlier attempt failed
+        if not self.kept:  # tried at each check until the data is saved
             save(server)
             self.kept = keep_data(settings)
 

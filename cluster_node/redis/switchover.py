@@ -34,7 +34,7 @@ def hand_over(settings: Settings) -> None:
 def switch_over(settings: Settings, new: str = "") -> str:
     """Promote the replica at the address `new`, or the most suitable one if `new` is empty. Return its address.
 
-    Raises RefusedError if that is not possible. The old primary then stays the primary.
+    Raises RefusedError if that fails. A failover that Sentinel has already begun can still complete.
     """
     old = primary(settings)
     ready = replicas(settings, old)
@@ -47,7 +47,7 @@ def switch_over(settings: Settings, new: str = "") -> str:
         start_failover(settings, old)
         chosen = promoted(settings, ready)
         call(settings, old, "REPLICAOF", chosen, settings.port)
-        call(settings, old, "CONFIG", "REWRITE")  # it remains a replica if all nodes restart
+        call(settings, old, "CONFIG", "REWRITE")  # so that it is still a replica after a restart
         call(settings, old, "CLIENT", "KILL", "TYPE", "normal")  # so that clients connect to the new primary
     return chosen
 
@@ -102,11 +102,11 @@ def paused(settings: Settings, address: str) -> Iterator[None]:
 
 
 def wait_until_equal(settings: Settings, offset: int, ready: Mapping[str, str]) -> None:
-    """Wait until the replicas have all writes up to this position."""
+    """Wait until the replicas have all writes up to this position. One that does not answer may lack some."""
 
     def behind() -> bool:
         servers = on_all(ready, lambda address: server(settings, address)).values()
-        return any(each.offset < offset for each in servers)
+        return len(servers) < len(ready) or any(each.offset < offset for each in servers)
 
     wait_for(lambda: not behind(), CATCH_UP_SECONDS, "a replica has not received all writes in time", PERIOD)
 

@@ -69,3 +69,12 @@ def test_a_primary_without_a_lease_stops_and_keeps_its_data_if_it_is_replaced(
     node.check()
     assert node.config[MIN_REPLICAS] == 1
     assert [path.read_text() for path in tmp_path.glob("sessions.before-*/dump.rdb")] == kept
+
+
+def test_a_restart_of_the_guard_does_not_allow_writes_again(node):
+    node.confirmed, node.config[MIN_REPLICAS] = False, TOO_MANY
+    node.check()
+    assert node.config[MIN_REPLICAS] == TOO_MANY
+    node.confirmed = True
+    node.check()
+    assert node.config[MIN_REPLICAS] == 1
