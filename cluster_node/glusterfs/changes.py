@@ -41,12 +41,12 @@ def volume_changes(share: Share, volume: Volume) -> Iterator[Change]:
 def moved(share: Share, volume: Volume) -> tuple[str, str] | None:
     """Return the old and the new brick of the next move, or None. Only one brick may move at a time.
 
-    Raise RefusedError if the number of bricks would change, or if an arbiter and a data brick would swap roles.
+    Raise RefusedError if the number of data bricks would change, or if one would swap roles with the arbiter.
     """
     old = [brick for brick in volume.bricks if brick not in share.bricks]
     new = [brick for brick in share.bricks if brick not in volume.bricks]
     arbiter_changes = share.bricks[-1] in volume.bricks[:-1] or volume.bricks[-1] in share.bricks[:-1]
-    if len(old) != len(new) or (share.arbiter and arbiter_changes):
+    if len(old) != len(new) or share.arbiter != volume.has_arbiter or (share.arbiter and arbiter_changes):
         raise RefusedError(
             f"share {share.name} has the copies {', '.join(volume.bricks)}. Their number and the arbiter "
             "cannot change. Next: use the former nodes, or create a second share"

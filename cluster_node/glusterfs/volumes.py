@@ -18,6 +18,7 @@ class Volume:
     started: bool
     bricks: tuple[str, ...]
     options: Mapping[str, str]
+    has_arbiter: bool = False
 
 
 def volumes(other: str = "") -> dict[str, Volume]:
@@ -28,6 +29,7 @@ def volumes(other: str = "") -> dict[str, Volume]:
             started=row.findtext("statusStr") == "Started",
             bricks=tuple(brick.findtext("name", "") for brick in row.iter("brick")),
             options={option.findtext("name", ""): option.findtext("value", "") for option in row.iter("option")},
+            has_arbiter=row.findtext("arbiterCount", "0") != "0",
         )
         for row in query(*host, "volume", "info").iter("volume")
     }

@@ -23,7 +23,7 @@ def commands(wanted: Share | None, volume: Volume | None, pool: tuple[str, ...] 
 
 
 def volume(*nodes: str, started: bool = True, arbiter: bool = False) -> Volume:
-    return Volume(started, share(*nodes, arbiter=arbiter).bricks, OPTIONS)
+    return Volume(started, share(*nodes, arbiter=arbiter).bricks, OPTIONS, arbiter)
 
 
 def test_a_new_share_is_created_after_its_nodes_have_joined() -> None:
@@ -60,8 +60,8 @@ def test_a_node_is_allowed_to_connect_before_it_gets_a_copy() -> None:
     assert [text.split()[1] for text in found] == ["set", "replace-brick"]
 
 
-@pytest.mark.parametrize("wanted", [share(A, C, B, arbiter=True), share(A, B)])
-def test_a_copy_cannot_become_an_arbiter(wanted: Share) -> None:
+@pytest.mark.parametrize("wanted", [share(A, C, B, arbiter=True), share(A, B), share(A, B, C), share(A, B, D)])
+def test_the_number_of_copies_and_the_role_of_the_arbiter_cannot_change(wanted: Share) -> None:
     with pytest.raises(RefusedError, match="create a second share"):
         commands(wanted, volume(A, B, C, arbiter=True))
 
