@@ -54,6 +54,7 @@ def choose(database: Database, backups: Backups, request: Request) -> Plan:
         copy = next((each for each in select(backups, name, *COPIES) if each.id == chosen), None)
         if copy is None:
             raise RefusedError(f"there is no copy {chosen}; list them: cluster backups {name}")
+        refuse_later_copy(copy, moment, goal)
     else:
         copy = copy_before(backups, name, moment=moment, position=goal)
     copies = copy_chain(backups, copy)
@@ -65,6 +66,13 @@ def choose(database: Database, backups: Backups, request: Request) -> Plan:
     if moment is not None:
         refuse_unreachable(backups, copy, logs, moment)
     return Plan(copies, logs, goal, stop)
+
+
+def refuse_later_copy(copy: Backup, moment: float | None, goal: str) -> None:
+    """Raise RefusedError if a copy is newer than the point to restore, because logs cannot be undone."""
+    is_later = goal and positions.reaches(copy.position, goal) and not positions.reaches(goal, copy.position)
+    if is_later or (moment is not None and copy.at + copy.seconds > moment):
+        raise RefusedError(f"{copy.id} is newer than the point to restore; name an earlier copy, or omit --backup")
 
 
 def later_logs(backups: Backups, plan: Plan, request: Request) -> int:

@@ -14,7 +14,8 @@ def expendable(backups: Backups, database: str, full_ids: Collection[str], since
     """Return the backups that can be deleted.
 
     The marks of histories are always kept. The last binary logs of the current history are kept too, because the
-    next download continues after them.
+    next download continues after them. So are those of each history with a kept copy: without them, a restore
+    would not notice that earlier logs were deleted.
 
     Args:
         full_ids: The ids of the full copies to keep.
@@ -32,7 +33,8 @@ def expendable(backups: Backups, database: str, full_ids: Collection[str], since
     kept |= {copy for copy, full in full_copy_of.items() if full in kept}
     for history in histories:
         kept |= {each.id for each in needed_binlogs(own, database, history, kept, since)}
-    kept |= {each.id for each in select(in_history(own, database, histories[-1]), database, BINLOGS)[-1:]}
+    for history in {histories[-1], *(each.history for each in select(own, database, *COPIES) if each.id in kept)}:
+        kept |= {each.id for each in select(in_history(own, database, history), database, BINLOGS)[-1:]}
     return [each for each in own if each.id not in kept]
 
 

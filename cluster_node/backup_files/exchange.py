@@ -47,7 +47,7 @@ def receive(name: str, paths: Sequence[str]) -> State:
     kept = kept_files(name, paths)
     if kept["aside"] or kept["undone"]:
         raise RefusedError(
-            f"{(kept['aside'] + kept['undone'])[0]} is kept aside: use --delete-previous or --undo first"
+            f"{(kept['aside'] + kept['undone'])[0]} is kept aside: first use --undo, or else --delete-previous"
         )
     refuse_used_databases(paths)
     for path in paths:

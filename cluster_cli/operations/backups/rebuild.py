@@ -287,7 +287,7 @@ def restore_any(rebuilt: Rebuilt, name: str, rows: Sequence[Mapping[str, Any]], 
         return f"gets its data from {active}"
     if name in repository_databases(rebuilt):
         return restore_database(rebuilt, name, rows, plain)
-    return f"is not in this repository; it is in that of {', '.join(backup_nodes_of(topology, name))}"
+    return f"is not in this repository; it is backed up on {', '.join(backup_nodes_of(topology, name))}"
 
 
 def restore_database(rebuilt: Rebuilt, name: str, rows: Sequence[Mapping[str, Any]], plain: bool) -> str:
@@ -337,6 +337,7 @@ def best_request(
 
     Returns None if there is no backup. Raises ClusterError if there are backups, but no point can be reached.
     """
+    refuse_unclear_history(rows, name, rebuilt.store.node)
     source = rebuilt.workspace.inventory.host(rebuilt.store.node)
     refused: ClusterError | None = None
     for copy, position in restore_points(rows, name):
@@ -350,6 +351,30 @@ def best_request(
     if refused:
         raise refused
     return None
+
+
+def refuse_unclear_history(rows: Sequence[Mapping[str, Any]], name: str, backup_node: str) -> None:
+    """Raise ClusterError if the wanted data may be in the backups from before the database's last restore.
+
+    That is the case if there is no newer copy, or if the newer ones are of a new database that began empty.
+    """
+    backups = [row for row in rows if row["database"] == name]
+    mark = next((row for row in reversed(backups) if row["kind"] == "restored"), None)
+    earlier = [row for row in backups if mark and row["kind"] in COPIES and row["history"] != mark["id"]]
+    if not mark or not earlier:
+        return
+    if not restore_points(rows, name):
+        why = f"no copy was made after {mark['id']} ({mark['position']})"
+    elif mark.get("replaced"):
+        why = f"it was replaced by a new, empty database ({mark['id']}), and both have backups"
+    else:
+        return
+    raise ClusterError(
+        "it is unclear which backup to restore",
+        where=f"database {name} on {backup_node}",
+        why=why,
+        hint=f"choose a point from `cluster backups {name}`, then: cluster restore {name} --to cluster --at POINT",
+    )
 
 
 def restore_points(rows: Sequence[Mapping[str, Any]], name: str) -> list[tuple[str, str]]:

@@ -70,7 +70,8 @@ def find_statement(
 
 def statements(host: Host, database: str, pattern: str, since: datetime) -> dict[str, Any]:
     """Fetch the latest binary logs, and return the matching statements. Raises ClusterError if it fails."""
-    fetch_binlogs(host, database)
+    if not (fetched := fetch_binlogs(host, database))["ok"]:  # the search must work while the database is down
+        click.echo(f"warning: the latest statements are not searched: {fetched['why']}", err=True)
     query = {"pattern": pattern, "since": since.timestamp()}
     row = run_request(host, "find", database, query, lambda _node, _text: None)
     if not row["ok"]:

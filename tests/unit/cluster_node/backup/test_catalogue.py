@@ -12,7 +12,9 @@ from cluster_node.backup.catalogue import (
     fetched_position,
     latest_copy,
 )
+from cluster_node.backup.restore_plan import choose
 from cluster_node.backup.retention import expendable
+from cluster_node.base.errors import RefusedError
 
 FULL = Backup("f1", "main", "full", 100.0, "db2", lineage="x", to_lsn=10, position="1-1-100", seconds=5)
 FIRST = Backup(
@@ -181,6 +183,22 @@ def test_position_is_searched_in_the_latest_history_first() -> None:
 def test_earlier_history_stays_for_the_period_of_restores() -> None:
     assert expendable(BOTH, "main", {"f2"}, since=150.0) == []
     assert set(ids(expendable(BOTH, "main", {"f2"}, since=900.0))) == set(ids(ALL))
+
+
+def test_deleted_logs_of_an_earlier_history_are_noticed() -> None:
+    last = replace(SECOND, id="i3", at=460.0, base="i2", from_lsn=30, to_lsn=40, position="1-1-350")
+    backups = sorted([*BOTH, last], key=lambda each: each.at)
+    deleted = expendable(backups, "main", {"f1", "f2"}, since=900.0)
+    left = [each for each in backups if each not in deleted]
+    with pytest.raises(BrokenError, match="binlogs are missing"):
+        binlogs_after(left, "main", FULL.position, history="", moment=190.0)
+
+
+@pytest.mark.parametrize("point", [{"at": "1970-01-01 00:03:00"}, {"gtid": "1-1-150"}])
+def test_a_named_copy_must_be_older_than_the_point_to_restore(point: dict[str, str]) -> None:
+    assert ids(choose({"name": "main"}, ALL, {"backup": "f1", **point}).copies) == ["f1"]
+    with pytest.raises(RefusedError, match="i1 is newer than the point to restore"):
+        choose({"name": "main"}, ALL, {"backup": "i1", **point})
 
 
 def test_gap_after_a_moment_is_ignored() -> None:

@@ -295,7 +295,7 @@ def nodes(
 
 
 FREED, FILES_FREED = (f"rm -f /var/lib/cluster-backup/waiting/{name}" for name in ("main", "site"))
-BOOKS = "is not in this repository; it is in that of bak3"
+BOOKS = "is not in this repository; it is backed up on bak3"
 
 
 def test_an_empty_database_is_restored_to_the_latest_position(nodes: tuple[Nodes, rebuild.Rebuilt]) -> None:
@@ -315,6 +315,16 @@ def test_another_backup_is_used_if_the_best_one_is_unusable(nodes: tuple[Nodes, 
     commands.rows = [FULL]
     with pytest.raises(ClusterError, match="binlogs are missing"):
         rebuild.restore(rebuilt, plain=True)
+
+
+@pytest.mark.parametrize("replaced", [False, True], ids=["no copy since the mark", "copy of a new database"])
+def test_an_empty_result_is_refused_if_older_backups_exist(nodes, replaced: bool) -> None:
+    commands, rebuilt = nodes
+    newer = [row("empty", "full", 6, 1, history="m")] if replaced else []
+    commands.rows = [FULL, LOG, row("m", "restored", 5, 0, replaced=replaced), *newer]
+    with pytest.raises(ClusterError, match="unclear which backup"):
+        rebuild.restore(rebuilt, plain=True)
+    assert (commands.wishes, commands.freed) == ([], [FILES_FREED])
 
 
 def test_a_failed_restore_does_not_prevent_the_others(
@@ -338,7 +348,7 @@ def test_only_databases_of_the_repository_are_restored(nodes: tuple[Nodes, rebui
     assert rebuild.repository_databases(other) == ("books",)
     commands.rows = [row("b", "full", 1, 0, position=f"{UUID}:1-7") | {"database": "books"}]
     found = rebuild.restore(other, plain=True)
-    assert found["main"] == "is not in this repository; it is in that of bak1, bak2"
+    assert found["main"] == "is not in this repository; it is backed up on bak1, bak2"
     assert [(wish.database, wish.backup, wish.at) for wish in commands.wishes] == [("books", "b", f"{UUID}:1-7")]
 
 
