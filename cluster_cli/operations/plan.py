@@ -65,11 +65,11 @@ def plan(run: Run, *, only: Sequence[str] = (), nodes: Sequence[str] = (), full:
     refuse_missing_secrets(run.workspace)
     refuse_variables_of_roles(run.workspace.topology, run.workspace.paths)
     changes = missing_nodes(run)
-    if len(changes) == len(run.workspace.topology.nodes):
-        return Plan(tuple(changes), Outcome())
     outcome = Outcome()
     absent = {change.node for change in changes}
     wanted = [name for name in run.workspace.topology.nodes if name not in absent and (not nodes or name in nodes)]
+    if not wanted:
+        return Plan(tuple(changes), outcome)
     reachable = contact_all(run, outcome, wanted)
     inventory = run.workspace.render()
     stages = stages_for(set(inventory.groups()), tuple(only), run.workspace.stages)

@@ -112,6 +112,7 @@ def up(
     work = work_of(run, inventory, found.states, full=full or is_rebuild)
     outcome.converged = apply(run, work, stages, reachable, debug=debug)
     if outcome.converged.stopped:
+        forget(run, with_user_playbooks(work, stages, reachable))
         return outcome
     if "database" in {stage.name for stage in stages} - {task.stage for task in outcome.converged.failures}:
         data_machines.remember(workspace, reachable)
@@ -127,18 +128,26 @@ def up(
         contact.trust_authority(workspace, ssh_authority_of(workspace).publics("host"))
     if not only or "backup" in {stage.name for stage in stages}:
         keep_own_files(run, reachable)
-    remove(run, to_remove)
+    # Ansible ends a playbook if it loses all nodes of one play, so other nodes may lack roles too.
+    lost_nodes = outcome.converged.unreachable
+    if not lost_nodes:
+        remove(run, to_remove)
     if verifying:
         some = reachable if len(reachable) < len(inventory.hosts) else ()
         roles = to_verify(stages, outcome.converged, set(inventory.groups()), everything=not only)
         if roles is not None:
             outcome.verified = verify_run(run, some, roles)
-    if outcome.converged.failed or (outcome.verified and not outcome.verified.ok):
-        forget(run, reachable)
-    else:  # do not record nodes that were unreachable during the run: they lack roles, even if they answer now
-        whole = [name for name in reachable if name not in outcome.converged.unreachable]
-        record(run, work, stages, whole, changed=outcome.converged.changed > 0)
+    if outcome.converged.failed or lost_nodes or (outcome.verified and not outcome.verified.ok):
+        forget(run, [name for name in reachable if name not in lost_nodes])
+    else:
+        record(run, work, stages, reachable, changed=outcome.converged.changed > 0)
     return outcome
+
+
+def with_user_playbooks(work: Work, stages: Sequence[Stage], nodes: Sequence[str]) -> list[str]:
+    """Return the nodes on which a playbook of the user was due. A node's state does not show what it changed."""
+    playbooks = {stage.name for stage in stages if stage.file is not None}
+    return [host.name for host in work.inventory.hosts if host.name in nodes and playbooks & set(host.groups)]
 
 
 def apply(

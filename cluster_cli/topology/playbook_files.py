@@ -100,8 +100,8 @@ def files_in(folder: Path) -> Iterator[Path]:
 def named_files(file: Path, playbook_dir: Path) -> Iterator[Path]:
     """Yield the files that `file` names by a relative path or with `{{ playbook_dir }}`, if they exist."""
     text = PLAYBOOK_DIR.sub(os.path.relpath(playbook_dir, file.parent), content(file).decode(errors="replace"))
-    for name in set(NAMED.findall(text)):
-        if not name.startswith(("/", "~")) and (named := file.parent / name).is_file():
+    for name in set(NAMED.findall(text)):  # Path.is_file would raise an error for a token that is too long
+        if not name.startswith(("/", "~")) and os.path.isfile(named := file.parent / name):  # noqa: PTH113
             yield named.resolve() if ".." in name else named
 
 

@@ -65,6 +65,20 @@ def test_changes_of_the_topology(shop: Path) -> None:
     assert not {*digests(shop).values()} & {*before.values()}
 
 
+def test_variables_count_in_a_template_whose_name_is_computed(shop: Path) -> None:
+    (shop / "ansible/conf").mkdir()
+    (shop / "ansible/conf/zone.j2").write_text("{{ base_timezone }}")
+    before = digests(shop)
+    (shop / "topology.yml").write_text(FILES["topology.yml"] + "system: {timezone: Europe/Athens}\n")
+    assert digests(shop) != before
+
+
+def test_a_long_token_is_not_taken_for_a_file(shop: Path) -> None:
+    before = digests(shop)
+    (shop / "group_vars/all.yml").write_text(f"token: {'a' * 200}.{'b' * 200}.c")
+    assert digests(shop) != before
+
+
 def test_changed_secrets_count_only_if_the_playbook_looks_up_a_secret(shop: Path) -> None:
     assert digests(shop, b"new") == digests(shop)
     (shop / "ansible/roles/app/templates/app.j2").write_text("{{ lookup('cluster.core.secret', 'app') }}")
