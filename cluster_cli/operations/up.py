@@ -190,7 +190,7 @@ def to_verify(
 ) -> Sequence[str] | None:
     """Return the roles to verify. Roles of failed stages are left out.
 
-    An empty result means all roles, and None means that nothing is verified.
+    Return an empty sequence to verify all roles, and None to skip the verification.
 
     Args:
         groups: The roles that the cluster uses.

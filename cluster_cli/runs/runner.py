@@ -58,7 +58,7 @@ class Converged:
 
     @property
     def stopped(self) -> bool:
-        """Whether required work is missing: the run was interrupted, or failed in a stage that others need."""
+        """Whether the run must stop: it was interrupted, or Ansible or a stage without `may_fail` failed."""
         needed = [task for task in self.failures if task.stage not in MAY_FAIL]
         return bool(self.interrupted or self.error or needed)
 
@@ -134,7 +134,7 @@ class Output:
                 self._file.write(said + "\n")
 
     def last(self) -> str:
-        """Return the last errors or lines. They are shown when Ansible fails and no event says why."""
+        """Return the last lines with "ERROR", or else the last lines, for a failure that no event explains."""
         lines = [line.strip() for line in self._lines if line.strip()]
         errors = [line for line in lines if "ERROR" in line]
         return "\n".join((errors or lines)[-6:]) or "Ansible ended without a message"

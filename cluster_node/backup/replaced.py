@@ -15,7 +15,7 @@ from cluster_node.base.errors import RefusedError
 from cluster_node.mysql import positions
 from cluster_node.mysql.source_selection import State, usable
 
-MAX_LAG = 600  # seconds; a node that counts as up to date certainly lags less than this
+MAX_LAG = 600  # seconds; an upper limit for the lag of a usable node
 
 
 class ReplacedError(RefusedError):

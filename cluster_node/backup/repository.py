@@ -129,7 +129,7 @@ class Repository:
         return replace(backup, snapshot=summary["snapshot_id"], bytes=count, digest=digest, stored=stored)
 
     def commit(self, backup: Backup) -> None:
-        """Mark a backup as complete. This is the last step."""
+        """Mark a backup as complete. Until then, restores ignore its snapshot."""
         self.tag([word for tag in tags(backup) for word in ("--set", tag)], [backup])
 
     def mark_proven(self, backups: Sequence[Backup]) -> None:
@@ -146,7 +146,7 @@ class Repository:
             self.run("tag", *(self.lock_options or ["--no-lock"]), *words, *(each.snapshot for each in backups))
 
     def forget(self, snapshots: Sequence[str]) -> None:
-        """Remove snapshots, unless another process uses the repository. The next `prune` deletes their data."""
+        """Remove snapshots. Do nothing if the repository is busy. The next `prune` deletes their data."""
         if snapshots:
             try:
                 with held(LOCK, wait=False):

@@ -15,7 +15,7 @@ from cluster_node.base.errors import RefusedError
 
 
 def directory_of(name: str) -> str:
-    """Return the directory for a restored database. The suffix "-look" stays compatible with older versions."""
+    """Return the directory for a restored database. It ends in "-look" because older versions used that name."""
     return os.path.join(SCRATCH, f"{name}-look")
 
 

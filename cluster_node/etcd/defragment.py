@@ -65,7 +65,7 @@ def alarms(here: Client) -> list[dict[str, Any]]:
 
 
 def remove_old_values(here: Client) -> None:
-    """Compact deleted keys and replaced values. Ignore etcd's error that there is nothing to compact."""
+    """Discard the old revisions of all keys. Ignore errors, such as "already compacted"."""
     with suppress(EtcdError):
         revision = here.call("maintenance/status")["header"]["revision"]
         here.call("kv/compaction", MEMBER_SECONDS, revision=revision, physical=True)

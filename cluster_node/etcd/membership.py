@@ -81,7 +81,7 @@ def start() -> None:
 
 
 def withdraw() -> None:
-    """Remove this node from the members, because it lost its data and thus the writes it had confirmed."""
+    """Remove this node from the members. It lost its data, so it lacks writes that it acknowledged."""
     settings = read_json(SETTINGS)
     remove_one(settings, own_entry(log_in(settings)))
 

@@ -67,7 +67,7 @@ def wait_until_joined(address: str) -> None:
     def has_joined() -> bool:
         return connected() <= connected(address) and volumes().keys() <= volumes(address).keys()
 
-    with suppress(RefusedError):  # the next command says what is wrong
+    with suppress(RefusedError):  # after a timeout, the next command reports the cause
         wait_for(has_joined, JOIN_SECONDS, "", 0.1)
 
 

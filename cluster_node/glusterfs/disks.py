@@ -106,7 +106,7 @@ def refill(settings: Settings, share: Share) -> None:
 
 
 def reset(settings: Settings, share: Share) -> None:
-    """Declare the copy on this node as lost."""
+    """Reset this node's brick, so that GlusterFS refills it from the other bricks."""
     brick = settings.own_brick(share)
     gluster("volume", "reset-brick", share.name, brick, "start")
     gluster("volume", "reset-brick", share.name, brick, brick, "commit", "force")

@@ -16,7 +16,7 @@ class Mark:
     Attributes:
         site: The site that wrote the files.
         term: The term of the record (cluster_node/sites/record.py) in which that site began to take writes.
-        line: A random name that all copies of the same files have in common.
+        line: A random ID that a share and all copies made from it have in common.
         inherits: The other site's last term, if the writer got all its files before taking over; otherwise None.
         copied: Only in a copy: the time at which the last complete run of rsync began.
         final: The term of the switch, if this copy was made after the writes had stopped.

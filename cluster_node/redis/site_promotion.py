@@ -28,7 +28,7 @@ def take_over(settings: Settings) -> None:
 
 
 def promote(settings: Settings, old: str) -> None:
-    """Wait until this server is the primary. A Sentinel may begin or finish the failover before it is asked."""
+    """Request a failover and wait for it. Ignore a refusal if this server becomes the primary anyway."""
     refusal = None
     try:
         if server(settings, settings.address).follows:

@@ -31,7 +31,7 @@ STARTED = "started-with-two-sites"  # this file is missing at the first start, w
 class Peer(Enum):
     """The state of another server, seen from a former primary. The values are for messages."""
 
-    NOT_AHEAD = "does not run, or has not been a replica of this server since its own start"
+    NOT_AHEAD = "is stopped, follows another server, or has not connected to this one since it started"
     AHEAD = "is a replica of this server"
     SILENT = "runs and does not answer"
     UNREACHABLE = "is unreachable"

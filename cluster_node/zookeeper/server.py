@@ -35,7 +35,7 @@ def has_data() -> bool:
 
 
 def prepare() -> None:
-    """Write the configuration, as root: the settings of the role, and the members that ZooKeeper knows."""
+    """Write zoo.cfg from the role's settings, and keep its link to the member list. This step needs root."""
     members = re.findall(r"^dynamicConfigFile=.*$", CONFIGURATION.read_text(encoding="utf-8"), re.MULTILINE)
     static = Path(STATIC).read_text(encoding="utf-8")
     root = f"DigestAuthenticationProvider.superDigest={identity(ROOT, settings_of_node()['password'])}"

@@ -23,7 +23,7 @@ from cluster_node.zookeeper.temporary_server import TemporaryServer
 
 FILES, ABOUT = "version-2", "about.json"
 EPOCHS = ("acceptedEpoch", "currentEpoch")  # files with the epoch, which numbers the leader elections
-ELECTIONS = 10  # a restore adds this to the epoch; it exceeds the number of elections while the service stops
+ELECTIONS = 10  # a restore adds this to the epoch, to cover elections held while the members were stopping
 SECONDS = 60.0
 
 

@@ -76,7 +76,7 @@ def last_runs(state: Path) -> list[Row]:
 
 
 def described(row: Mapping[str, Any], arguments: Mapping[str, Any]) -> Row:
-    """Return a run: the row of `cluster history`, with what it was about."""
+    """Return a run's row from `cluster history`, plus the database, drill or target that it worked on."""
     return {
         **{key: row[key] for key in ("run", "verb", "started", "seconds", "code", "changed", "who")},
         "about": str(next(filter(None, map(arguments.get, ABOUT)), "")),

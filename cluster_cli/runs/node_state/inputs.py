@@ -14,7 +14,7 @@ from cluster_cli.runs.node_state.given_files import GivenFiles
 
 ALWAYS = {"cluster_name", "ansible_user", "ansible_become"}  # inputs of every role, because plugins read them
 NOTHING: Mapping[str, str] = {}
-SECRETS = "cluster_secrets"  # has only the path of the secrets; their content is hashed separately
+SECRETS = "cluster_secrets"  # only the path of the secrets; their content has its own hash
 
 
 def role_digests(

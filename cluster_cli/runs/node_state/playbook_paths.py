@@ -58,7 +58,7 @@ def known_part(name: str) -> str | None:
 
 
 def places(name: str, file: Path, playbook: Path) -> Iterator[Path]:
-    """Yield the paths that a name can mean, except for those that are below the directory of the playbook."""
+    """Yield the paths outside the playbook's directory that a name can mean."""
     if name.startswith(("/", "~")):
         try:
             yield Path(name).expanduser()

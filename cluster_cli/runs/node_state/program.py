@@ -110,7 +110,7 @@ def document(path: Path) -> Row:
 
 
 def output(*words: str) -> str:
-    """Return what a program prints, empty when it is not installed."""
+    """Return the standard output of a program, or "" if it is not installed."""
     try:
         return subprocess.run(words, capture_output=True, text=True, errors="replace", check=False).stdout
     except FileNotFoundError:

@@ -1,4 +1,4 @@
-"""The roles that a run has to apply on each node, and the record of applied ones."""
+"""Decide which roles a run applies on each node, and record on the nodes which roles were applied."""
 
 import json
 from collections.abc import Collection, Iterator, Mapping, Sequence
