@@ -158,13 +158,13 @@ class Lab:
     def down(self, notify: Notify, *, force: bool = False) -> list[str]:
         """Remove all containers, their anonymous volumes and the networks. Return the names of what was removed.
 
-        The image is kept. Raises ClusterError if the lab is running and was created from another topology file
-        that still exists, unless `force` is set.
+        The image is kept. Raises ClusterError if the lab was created from another topology file that still
+        exists, unless `force` is set.
         """
         present = self._present()
         if not force:
             others = plan.from_other_topology(present.values(), self.topology_path)
-            plan.refuse_foreign(self.name, others)
+            plan.refuse_foreign(self.name, others, even_stopped=True)
         for name in sorted(present):
             notify(name, "removing")
         removed = sorted(each.name for each in present.values())
@@ -348,7 +348,8 @@ class Lab:
             hint = "if the address is in use: `cluster down`, then `cluster up`"
             self.engine.run_node(self._container(node.name), networks, [*flags, reference, "/sbin/init"], hint)
         except ClusterError:
-            self.engine.attempt("rm", "--force", "--volumes", self._container(node.name))
+            if node.name in self._present():  # a container that does not belong to the lab can have the same name
+                self.engine.attempt("rm", "--force", "--volumes", self._container(node.name))
             raise
 
 

@@ -176,7 +176,9 @@ def from_other_topology(present: Iterable[Container], topology: str) -> list[Con
     If a container's file no longer exists, its directory is assumed to have moved, so the container counts as part
     of this topology.
     """
-    return [each for each in present if each.labels.get(TOPOLOGY) != topology and not is_moved(each, topology)]
+    own = Path(topology).resolve()
+    others = (each for each in present if Path(each.labels.get(TOPOLOGY, "")).resolve() != own)
+    return [each for each in others if not is_moved(each, topology)]
 
 
 def is_moved(container: Container, topology: str) -> bool:
@@ -191,13 +193,13 @@ def is_moved(container: Container, topology: str) -> bool:
     return False
 
 
-def refuse_foreign(lab: str, others: Sequence[Container]) -> None:
-    """Raise ClusterError if a container from another topology is running."""
-    if running := [container for container in others if container.running]:
-        path = running[0].labels.get(TOPOLOGY, "unknown")
+def refuse_foreign(lab: str, others: Sequence[Container], *, even_stopped: bool = False) -> None:
+    """Raise ClusterError if a container from another topology runs, or with `even_stopped`, if one exists."""
+    if found := [container for container in others if container.running or even_stopped]:
+        path = found[0].labels.get(TOPOLOGY, "unknown")
         raise ClusterError(
-            f"another lab named {lab} is running",
+            f"another lab named {lab} {'is running' if any(each.running for each in found) else 'exists'}",
             where=path,
-            why=f"{', '.join(container.name for container in running)}: created from another topology file",
+            why=f"{', '.join(container.name for container in found)}: created from another topology file",
             hint=f"`cluster down {path}` first, or give this cluster another `name:`",
         )

@@ -106,3 +106,25 @@ def test_a_node_that_never_ran_is_created_again(tmp_path: Path) -> None:
     with pytest.raises(FarEnoughError):
         up(engine, tmp_path / "topology.yml")
     assert engine.removed == ["shop-db1"]
+
+
+def test_down_keeps_the_stopped_lab_of_another_topology(tmp_path: Path) -> None:
+    (tmp_path / "other.yml").touch()
+    engine = StoppedEngine(tmp_path / "other.yml", "exited", ["net"], starts=True)
+    with pytest.raises(ClusterError, match="another lab named shop exists"):
+        Lab("shop", engine, {"cluster": SUBNET}, str(tmp_path / "topology.yml")).down(lambda *_: None)
+    assert engine.removed == []
+
+
+def test_an_unrelated_container_with_the_name_of_a_node_is_kept(tmp_path: Path, monkeypatch) -> None:
+    def name_in_use(*_: Any) -> None:
+        raise ClusterError("the name is already in use")
+
+    engine, commands = StoppedEngine(tmp_path, "running", [], starts=True), []
+    monkeypatch.setattr(engine, "containers", lambda *_: [])  # it has no label of the lab
+    monkeypatch.setattr(engine, "run_node", name_in_use)
+    monkeypatch.setattr(engine, "node_flags", lambda **_: [])
+    monkeypatch.setattr(engine, "attempt", lambda *words, **_: commands.append(words[0]))
+    with pytest.raises(ClusterError, match="already in use"):
+        up(engine, tmp_path / "topology.yml")
+    assert "rm" not in commands

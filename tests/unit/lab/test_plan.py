@@ -95,6 +95,13 @@ def test_the_nodes_of_a_moved_topology_belong_to_it(tmp_path):
     assert plan.from_other_topology([container(topology=str(tmp_path / "old/topology.yml"))], "/t") == []
 
 
+def test_another_path_to_the_same_file_is_the_same_topology(tmp_path):
+    (tmp_path / "topology.yml").touch()
+    (tmp_path / "link").symlink_to(tmp_path)
+    own = container(topology=str(tmp_path / "link/topology.yml"))
+    assert plan.from_other_topology([own], f"{tmp_path}/../{tmp_path.name}/topology.yml") == []
+
+
 def test_only_a_running_lab_of_another_topology_is_refused(tmp_path):
     other = tmp_path / "topology.yml"
     other.touch()
