@@ -64,8 +64,8 @@ WITH_NODES = (
     Defect(
         "`down` removes the packages that were installed.",
         f"{PLUGINS}/modules/undo.py",
-        "purge(module, installed)",
-        "purge(module, [])",
+        'purge(module, installed, changes["configured"])',
+        "purge(module, [], [])",
         "e2e changes",
         "test_down_restores_machines",
     ),

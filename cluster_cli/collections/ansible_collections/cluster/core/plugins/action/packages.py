@@ -30,13 +30,13 @@ class ActionModule(ActionBase):  # type: ignore[misc]
         missing = [name for name in wanted if name not in installed]
         if not missing or self._task.check_mode:
             return {"changed": bool(missing), "missing": missing, "versions": installed}
-        before = self._installed()
-        self._record([], [], task_vars)  # saves the state of the node before a package changes it
+        before, configured = self._installed(), self._installed(status="config-files")
+        self._record([], [], [], task_vars)  # saves the state of the node before a package changes it
         result = self._install(missing, task_vars)
         after = self._installed()
         added, removed = sorted(after.keys() - before.keys()), sorted(before.keys() - after.keys())
         if added or removed:  # includes dependencies
-            self._record(added, removed, task_vars)
+            self._record(added, removed, [name for name in added if name in configured], task_vars)
         versions = {name: after[name] for name in wanted if name in after}
         return {**result, "missing": missing, "versions": versions}
 
@@ -50,21 +50,23 @@ class ActionModule(ActionBase):  # type: ignore[misc]
             result = result if with_old_index.get("failed") else with_old_index
         return result
 
-    def _record(self, added: list[str], removed: list[str], task_vars: dict[str, Any] | None) -> None:
+    def _record(
+        self, added: list[str], removed: list[str], configured: list[str], task_vars: dict[str, Any] | None
+    ) -> None:
         """Record installed and removed packages in the node's ledger, the list of changes that can be undone."""
         self._execute_module(
             module_name="cluster.core.packages",
-            module_args={"name": added, "removed": removed},
+            module_args={"name": added, "removed": removed, "configured": configured},
             task_vars=task_vars,
         )
 
-    def _installed(self, names: Sequence[str] = ()) -> dict[str, str]:
-        """Return the versions of the installed packages among `names`, or of all packages if `names` is empty."""
+    def _installed(self, names: Sequence[str] = (), status: str = "installed") -> dict[str, str]:
+        """Return the versions of the packages with a status, among `names` or else among all packages."""
         words = " ".join(map(shlex.quote, names))
         shown = "${Package} ${Version} ${db:Status-Status}\\n"
         output = self._low_level_execute_command(f"dpkg-query --show --showformat='{shown}' {words} 2>/dev/null")
         rows = (line.split() for line in output["stdout_lines"])
-        return {row[0]: row[1] for row in rows if len(row) == 3 and row[2] == "installed"}
+        return {row[0]: row[1] for row in rows if len(row) == 3 and row[2] == status}
 
     def _apt(self, names: list[str], valid: int | None, task_vars: dict[str, Any] | None) -> dict[str, Any]:
         """Install packages with ansible.builtin.apt.

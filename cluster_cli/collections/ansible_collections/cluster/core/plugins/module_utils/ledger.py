@@ -5,6 +5,7 @@
 - replaced: files whose originals are kept in /var/lib/cluster/originals
 - links: symbolic links that were replaced by files, each with its target
 - packages: installed packages
+- configured: those installed packages whose configuration was left from an earlier installation
 - services: started services
 - tables: loaded nftables tables
 - modes: previous owners and modes of files
@@ -26,7 +27,18 @@ from ansible_collections.cluster.core.plugins.module_utils import initial_state
 FOLDER = "/var/lib/cluster"
 LEDGER = os.path.join(FOLDER, "ledger.json")
 ORIGINALS = os.path.join(FOLDER, "originals")
-KINDS = ("created", "replaced", "links", "packages", "services", "tables", "modes", "removed", "taken_over")
+KINDS = (
+    "created",
+    "replaced",
+    "links",
+    "packages",
+    "configured",
+    "services",
+    "tables",
+    "modes",
+    "removed",
+    "taken_over",
+)
 
 
 def read():

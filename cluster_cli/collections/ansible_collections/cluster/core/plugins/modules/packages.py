@@ -23,6 +23,11 @@ options:
     type: list
     elements: str
     default: []
+  configured:
+    description: Packages whose configuration was left from an earlier installation. For the action plugin.
+    type: list
+    elements: str
+    default: []
 author: the cluster maintainers
 """
 
@@ -55,10 +60,13 @@ def main():
         argument_spec={
             "name": {"type": "list", "elements": "str", "required": True},
             "removed": {"type": "list", "elements": "str", "default": []},
+            "configured": {"type": "list", "elements": "str", "default": []},
         },
         supports_check_mode=True,
     )
     ledger.record_initial_state()
+    own = ledger.read()["packages"]  # their configuration is the cluster's, even if they were removed in between
+    ledger.add("configured", [name for name in module.params["configured"] if name not in own])
     ledger.add("packages", module.params["name"])
     ledger.add("removed", module.params["removed"])
     module.exit_json(changed=True)

@@ -97,12 +97,14 @@ def purge_obstacle(module, packages):
     return (err.strip() or f"apt-get ended with exit code {rc}") if rc != 0 else ""
 
 
-def purge(module, packages):
-    """Purge installed packages."""
+def purge(module, packages, configured):
+    """Purge installed packages. Those in `configured` are only removed, so that the user's configuration stays."""
     if "mariadb-server" in packages:
         run(module, ["debconf-set-selections"], data=KEEP_DATA)
-    if packages:
-        run(module, [*APT, "purge", *packages])
+    if to_remove := [name for name in packages if name in configured]:
+        run(module, [*APT, "remove", *to_remove])
+    if to_purge := [name for name in packages if name not in configured]:
+        run(module, [*APT, "purge", *to_purge])
 
 
 def reinstall(module, packages):
@@ -196,7 +198,7 @@ def restore_services(module, units, changes):
     if installed and (obstacle := purge_obstacle(module, installed)):
         units.restore(after_purge)
         module.fail_json(msg=f"packages were not removed: {obstacle}. Files and services are restored")
-    purge(module, installed)
+    purge(module, installed, changes["configured"])
     reinstalled_units, missing = reinstall(module, changes["removed"])
     restarted_later, failed = units.restore([*after_purge, *reinstalled_units])
     return restarted + restarted_later, [*kept, *missing, *failed]
