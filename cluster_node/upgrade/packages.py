@@ -139,6 +139,10 @@ def upgrade_release(old: str, new: str) -> None:
     apt = " ".join(APT)
     in_unit(["sh", "-ec", f"{apt} upgrade --without-new-pkgs; {apt} full-upgrade; {RESTART_LOGINS}"])
     os.unlink(UNFINISHED)
+    if release() != new:
+        raise UpgradeError(
+            f"it still runs {release()}; change its package sources to {new} by hand, then try again"
+        )
 
 
 def sources_before(old: str) -> dict[str, str] | None:
