@@ -6,13 +6,16 @@ from cluster_cli.databases.active_site import wake_site
 from cluster_cli.databases.fence_file import refuse_half_restored, remove_fence
 from cluster_cli.databases.live import Live
 from cluster_cli.databases.modes import mode_of
-from cluster_cli.databases.plan import Plan
+from cluster_cli.databases.plan import Plan, refused
 
 
 def make_plan(live: Live) -> Plan:
     """Return the plan. Raises ClusterError during a restore, or if it is unclear which node has all writes."""
     refuse_half_restored(live)
     state = mode_of(live).writes.check_allow(live)
+    if set(live.nodes) <= set(state.silent):
+        hint = "start the servers first; see: cluster status"
+        raise refused(f"{live.name} stays fenced", "no server answers:", hint, state.evidence)
     return Plan(
         state.node,
         f"let applications write to {live.name}",

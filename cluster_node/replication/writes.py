@@ -75,9 +75,12 @@ def promote(after: str = "", seconds: str = "") -> dict[str, str]:
     `seconds` is the time limit for applying those changes. If it is empty, there is no limit.
     """
     server = service.connect()
+    before = engine().replica_status(server)
     if after:
         catch_up(server, after, time.monotonic() + float(seconds) if seconds else None)
-    if engine().replica_status(server):
+    if source := engine().replica_status(server):
+        if before and source.host != before.host:  # this step keeps running if its command is interrupted
+            raise RefusedError(f"another command made it follow {source.host} in the meantime")
         server = stop_replicating()
     for statement in engine().wait_for_replicas:
         server.execute(statement)

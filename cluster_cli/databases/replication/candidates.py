@@ -14,7 +14,7 @@ from cluster_node.mysql import positions
 
 def lost_primary(live: Live, states: NodeStates) -> str:
     """Return the lost primary. Raises ClusterError if the primary is available or unknown."""
-    writable, followed = writers(states), most_followed(states)
+    writable, followed = writers(states), origin(states, most_followed(states))
     healthy = [node for node in writable if (state := states[node]) and state.clients and not state.stuck]
     if healthy or (writable and followed not in (None, *writable)):
         hint = "to move the writes: cluster switchover; to reconnect the other nodes: cluster up --only database"
@@ -29,27 +29,39 @@ def lost_primary(live: Live, states: NodeStates) -> str:
     return primary
 
 
+def origin(states: NodeStates, node: str | None) -> str | None:
+    """Return the node at which a node's replication chain begins. An interrupted failover can leave a chain."""
+    seen = {node}
+    while node and (state := states[node]) and state.follows in states and state.follows not in seen:
+        seen.add(node := state.follows)
+    return node
+
+
 def comparable(states: NodeStates, old: str) -> dict[str, NodeState]:
-    """Return the nodes that can be compared: those that run, have data, and follow either `old` or nobody."""
+    """Return the nodes that run, have data, and follow either nobody or `old`, directly or through a replica."""
     return {
         node: state
         for node, state in states.items()
-        if node != old and state and state.running and not state.blank and state.follows in (old, "")
+        if node != old
+        and state
+        and state.running
+        and not state.blank
+        and (state.follows in (old, "") or origin(states, node) == old)
     }
 
 
-def promotable(nodes: Mapping[str, NodeState], old: str) -> dict[str, NodeState]:
+def promotable(nodes: Mapping[str, NodeState]) -> dict[str, NodeState]:
     """Return those of the comparable nodes that can replace the old primary.
 
     A node that follows no node is an earlier primary that did not rejoin. It can have transactions that were lost
     when it was replaced, and MariaDB has reused their sequence numbers since. So such a node only qualifies if it
     has everything that the replicas received.
     """
-    received = [state.latest_position for state in nodes.values() if state.follows == old]
+    received = [state.latest_position for state in nodes.values() if state.follows]
     return {
         node: state
         for node, state in nodes.items()
-        if state.follows == old or all(positions.contains(state.history, position) for position in received)
+        if state.follows or all(positions.contains(state.history, position) for position in received)
     }
 
 

@@ -37,17 +37,22 @@ def make_plan(live: Live, to: str | None, accept_loss: bool) -> Plan:
     states = node_states(live)
     lines, old = evidence(states), lost_primary(live, states)
     known = comparable(states, old)
-    candidates = promotable(known, old)
+    candidates = promotable(known)
     refuse_impossible(to, old, known, lines)
     refuse_outdated(to, candidates, lines)
     unknown = [node for node in live.nodes if node != old and node not in known]
     missing = positions.divergence({name: state.latest_position for name, state in candidates.items()})
     refuse_loss(unknown, missing, lines, accept_loss=accept_loss, chosen=to is not None)
+    unread = [name for name, state in candidates.items() if state.held and state.io == "No" and not state.received]
+    if unread and not accept_loss:
+        what = f"{', '.join(unread)} might have acknowledged writes that no other node has"
+        hint = f"let it apply them: cluster db release {unread[0]}; or accept their loss: --accept-loss"
+        raise refused(what, "it restarted while it was held, so its relay log is not read:", hint, lines)
     node = to or best_candidate(candidates, live.nodes)
     refuse_held(candidates, node, lines)
     delayed = [name for name in candidates if name not in nodes_without_delay(candidates, candidates)]
     stakes = [
-        *(f"writes that only {other} received are lost" for other in unknown),
+        *(f"writes that only {other} received are lost" for other in (*unknown, *unread)),
         *(f"{sentence}, which is lost" for sentence in missing if sentence.startswith(f"{node} ")),
         *warnings_if_running(live, states, old),
         f"{old} returns with `cluster rejoin {old}`",

@@ -1,6 +1,7 @@
 """Let a node follow the primary again, with a new copy of the data if its own has diverged."""
 
 import json
+import time
 from typing import Any
 
 from cluster_cli.base.errors import ClusterError
@@ -24,6 +25,7 @@ from cluster_node.mysql import positions
 START_SECONDS = 1800
 COPY_SECONDS = 86400
 MEGA = 1 << 20
+APPLY_SECONDS = 0.5  # time for a replica to try its first change
 
 
 def compare(live: Live, node: str) -> Comparison:
@@ -113,12 +115,21 @@ def carry_out(live: Live, plan: Plan) -> None:
     if not plan.details["copy"]:
         step(live, node, "follow", primary, seconds=START_SECONDS)
         set_delay(live, node)
+        refuse_stopped_replica(live, node)
         live.tell("", f"{node} follows {primary}")
         return
     answer = copy_data(live, node, str(plan.details["donor"]), primary)
     set_delay(live, node)
     aside = f"; its old data is in {answer['aside']}" if answer["aside"] else ""
     live.tell("", f"{node} follows {primary}, {answer['bytes'] // MEGA} MB in {answer['seconds']} s{aside}")
+
+
+def refuse_stopped_replica(live: Live, node: str) -> None:
+    """Raise ClusterError if a replica stops at once, because it cannot apply a change."""
+    time.sleep(APPLY_SECONDS)
+    if (state := node_states(live)[node]) and state.sql == "No" and state.error:
+        hint = f"replace its data with a copy: cluster rejoin {node} {live.name} --clone"
+        raise ClusterError(f"{node} cannot apply the changes of its primary", why=state.error, hint=hint)
 
 
 def set_delay(live: Live, node: str) -> None:

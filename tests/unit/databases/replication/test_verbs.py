@@ -411,3 +411,20 @@ def test_a_held_replica_with_more_transactions_blocks_a_failover() -> None:
         failover.make_plan, live(DOWN, orphan(8), held, database=DELAYED), None, False
     )
     assert failover.make_plan(live(DOWN, orphan(12), held, database=DELAYED), None, False).node == "db2"
+
+
+@pytest.mark.parametrize(("to", "promoted"), [(None, "db3"), ("db2", "db2")])
+def test_a_failover_continues_after_one_replica_was_pointed_at_the_other(to: str | None, promoted: str) -> None:
+    plan = failover.make_plan(live(DOWN, replica(5, follows="db3"), orphan(9)), to, False)
+    assert (plan.node, plan.details["from"], plan.details["candidates"]) == (promoted, "db1", ["db2", "db3"])
+
+
+def test_a_held_replica_that_restarted_may_have_more_writes() -> None:
+    database = live(DOWN, orphan(9), orphan(5, held=True, io="No", sql="No") | {"received": ""})
+    assert "cluster db release db3" in refusal(failover.make_plan, database, None, False)
+    assert "writes that only db3 received are lost" in failover.make_plan(database, None, True).stake
+
+
+def test_rejoin_fails_if_the_replica_cannot_apply_changes() -> None:
+    database = live(primary(), replica(), replica(5, sql="No", error="1062: Duplicate entry"))
+    assert "--clone" in refusal(rejoin.carry_out, database, rejoin.make_plan(database, "db3", False))
