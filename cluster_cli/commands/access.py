@@ -121,7 +121,8 @@ def revoke(context: click.Context, cluster: Path, what: str, plain: bool) -> Non
     from the topology and run `cluster up`.
 
     Revoke a node if its machine was stolen. The other nodes then reject its
-    certificate and its host key; the node gets new ones after a reinstallation.
+    certificate and its host key. Turn a compromised node off first: a node that
+    still answers gets a new key and certificate.
     The exit code is 4 if a node is unreachable; the next `cluster up` applies the list there.
     """
     from cluster_cli.commands.show.run import show_errors

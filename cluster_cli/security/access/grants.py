@@ -121,6 +121,9 @@ def public_key(path: Path) -> str:
     if "PRIVATE KEY" in text:
         what, hint = f"{path} is a private key, which must stay secret", f"use the public key: --key {path}.pub"
         raise ClusterError(what, hint=hint, code=Exit.USAGE)
+    if text.startswith("sk-"):  # cryptography would certify it as an ordinary key, which no client can use
+        hint = "list it in the topology under access.operators.NAME.keys"
+        raise ClusterError(f"{path} is a hardware key, which cannot be certified", hint=hint, code=Exit.USAGE)
     try:
         load_ssh_public_identity(text.encode())
     except Exception as error:  # cryptography raises several types for an invalid key

@@ -16,7 +16,7 @@ from cluster_cli.security.secrets.vault_format import is_encrypted
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.playbook_files import VARIABLES, content, playbook_files
 
-INLINE = re.compile(rb"!vault\s*\|-?\s*\n((?:[ \t]+\S+[ \t]*\n?)+)")
+INLINE = re.compile(rb"!vault\s*\|-?\s*\n\s*(\$ANSIBLE_VAULT;\S+(?:\s+[0-9a-f]+[ \t\r]*$)+)", re.MULTILINE)
 VAULTED = b"$ANSIBLE_VAULT;"
 KEY = re.compile(rb"^(\w+)\s*:", re.MULTILINE)
 

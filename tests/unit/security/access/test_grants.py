@@ -89,6 +89,7 @@ def test_unknown_operators_get_no_certificate(workspace: Workspace, key: Path) -
     ("text", "what"),
     [
         ("-----BEGIN OPENSSH PRIVATE KEY-----", "private key"),
+        ("sk-ssh-ed25519@openssh.com AAAA", "hardware key"),
         ("hello", "not a public SSH key"),
         ("", "not a public SSH key"),
     ],

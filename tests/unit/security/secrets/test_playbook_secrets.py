@@ -42,6 +42,14 @@ def test_encrypted_values_are_found_in_whole_files_and_inline(shop: Path) -> Non
         refuse_files_with_old_key(topology, paths(shop))
 
 
+@pytest.mark.parametrize("newline", ["\n", "\r\n"])
+def test_an_inline_value_ends_before_the_next_indented_key(shop: Path, newline: str) -> None:
+    inline = encrypt(b"token", VaultKey.of("shop").existing_or_new()).decode().strip().replace("\n", "\n    ")
+    text = f"app:\n  key: !vault |\n    {inline}\n  added: 80\n"
+    (shop / "group_vars/all/main.yml").write_bytes(text.replace("\n", newline).encode())
+    assert vaulted_texts(load(shop / "topology.yml"), paths(shop)) == {"main.yml": ("token",)}
+
+
 def test_another_key_is_refused(shop: Path) -> None:
     VaultKey.of("shop").existing_or_new()
     (shop / "group_vars/all/vault.yml").write_bytes(encrypt(b"token: x\n", b"another key"))
