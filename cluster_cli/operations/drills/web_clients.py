@@ -7,7 +7,8 @@ from cluster_cli.operations.drills.clients import ClientSettings
 from cluster_cli.render.picture import Endpoint, endpoints
 from cluster_cli.render.workspace import Workspace
 from cluster_cli.security.certificates.cluster_certificates import tls_authority_of
-from cluster_cli.topology.load_balancers import Frontend, LoadBalancer
+from cluster_cli.topology.frontends import Frontend
+from cluster_cli.topology.load_balancers import LoadBalancer
 from cluster_cli.topology.model import Topology
 from cluster_node.drill.web import EVERY
 

@@ -63,7 +63,7 @@ def test_a_shared_setting_is_not_changed(tmp_path: Path) -> None:
     text = "name: shop\nprovider: podman\nnodes:\n  a: &common {weight: 2}\n  b: {<<: *common}\n"
     with pytest.raises(ClusterError, match="not possible") as caught:
         change(workspace(tmp_path, text), ["a"], lambda old: set_value(old, "a", "drained", "true"), REFUSAL)
-    assert "b would change, too" in caught.value.why
+    assert "b would also change" in caught.value.why
 
 
 def test_line_ends_are_kept(tmp_path: Path) -> None:

@@ -140,5 +140,15 @@ def test_a_node_records_an_unfinished_release_upgrade(
         packages.upgrade_release("bookworm", "trixie")
     assert ("trixie" in sources.read_text(), mark.read_text()) == (True, "trixie")
     monkeypatch.setattr(packages, "in_unit", lambda _: None)
+    monkeypatch.setattr(packages, "release", lambda: "trixie")
     packages.upgrade_release("trixie", "trixie")
     assert not mark.exists()
+
+
+def test_an_upgrade_that_keeps_the_old_release_fails(files, monkeypatch: pytest.MonkeyPatch) -> None:
+    files[0].write_text("deb http://mirror oldstable main")
+    Apt(monkeypatch)
+    monkeypatch.setattr(packages, "in_unit", lambda _: None)
+    monkeypatch.setattr(packages, "release", lambda: "bookworm")
+    with pytest.raises(packages.UpgradeError, match="still runs bookworm"):
+        packages.upgrade_release("bookworm", "trixie")
