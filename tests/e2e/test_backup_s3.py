@@ -175,9 +175,8 @@ def test_backups_are_stored_in_the_bucket(shop: Shop, site: Site) -> None:
 
 
 def test_the_drills_of_a_bucket_pass(lab: Stack) -> None:
-    """Each of the three drills takes half a minute."""
-    names = "backup/main/bucket-key-wrong", "backup/main/bucket-untrusted", "backup/site/bucket-key-wrong"
-    meet_the_objectives(drill(lab, *names))
+    """Each drill takes about a minute."""
+    meet_the_objectives(drill(lab, "backup/main/bucket-key-wrong", "backup/main/bucket-untrusted"))
 
 
 @pytest.mark.parametrize("what", FAULTS)

@@ -1,0 +1,34 @@
+"""The test rows of a drill are read from every node of a database."""
+
+from types import SimpleNamespace
+from typing import Any
+
+import pytest
+
+from cluster_cli.operations.drills import database_clients
+from cluster_cli.operations.drills.catalogue import drills
+from cluster_cli.operations.drills.clients import Clients, Result
+from cluster_cli.operations.drills.coverage import is_measured
+from cluster_cli.render.load import parse
+from cluster_cli.topology.site_pairs import pairs
+from tests.paths import ROOT
+
+TOPOLOGY = parse((ROOT / "tests/golden/inventories/two-sites.yml").read_text())
+PAIR = next(iter(pairs(TOPOLOGY).values()))
+CLIENT = f"database {PAIR.first}"
+
+
+def test_both_sites_are_read_and_a_node_that_fails_is_reported(monkeypatch: pytest.MonkeyPatch) -> None:
+    nodes = [node for site in PAIR.sites for node in TOPOLOGY.databases[site].nodes]
+    rows = dict.fromkeys(nodes[:-1], frozenset({1})) | {nodes[-1]: None}
+    monkeypatch.setattr(database_clients, "CATCH_UP_SECONDS", 0)
+    monkeypatch.setattr(database_clients, "rows_on_node", lambda _live, node: rows[node])
+    workspace: Any = SimpleNamespace(topology=TOPOLOGY)
+    clients = Clients({}, results=[Result(CLIENT, 100, "ok", 1, "")])
+    assert database_clients.rows_on_nodes(workspace, CLIENT, clients) == rows
+
+
+def test_the_second_site_is_measured_by_the_client_of_the_first() -> None:
+    target = next(each.target for each in drills(TOPOLOGY) if each.target.name == f"database/{PAIR.second}")
+    assert is_measured(TOPOLOGY, target, [CLIENT], ())
+    assert not is_measured(TOPOLOGY, target, [CLIENT], [CLIENT])
