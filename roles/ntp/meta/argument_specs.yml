@@ -41,4 +41,4 @@ argument_specs:
         description: Shortest polling interval within the cluster, as a power of 2 in seconds.
       ntp_maxpoll:
         type: int
-        description: Longest polling interval within the cluster, as a power of 2 in seconds. Servers poll each other more often.
+        description: Longest polling interval within the cluster, as a power of 2 in seconds. For peers, at most 3.
