@@ -77,7 +77,7 @@ def set_up(machine: Machine, service: str) -> None:
     assert done.code == 0, done
 
 
-def drill(machine: Machine, name: str, noticed: Callable[[], object]) -> dict[str, Any]:
+def drill(machine: Machine, name: str, noticed: Callable[[], object], verdict: str = "passed") -> dict[str, Any]:
     """Run a drill, wait until `noticed` confirms its fault on the machine, and return the result of the drill."""
     words = ("drill", name, "-C", machine.folder, "--seconds", "45", "--force", "--yes", "--plain", "-o", "json")
     with ThreadPoolExecutor(1) as pool:
@@ -85,9 +85,9 @@ def drill(machine: Machine, name: str, noticed: Callable[[], object]) -> dict[st
         wait_for("the fault", lambda: running.done() or noticed(), PATIENCE, every=2)
         assert not running.done(), f"the machine did not have the fault: {running.result()}"
         done = running.result()
-    assert done.code == 0, done
-    assert machine.ssh(FAULT) == ""
     row: dict[str, Any] = done.json["drills"][0]
+    assert row["verdict"] == verdict, done
+    assert machine.ssh(FAULT) == ""
     outage, healthy = max((each["outage"] for each in row["clients"]), default=0), row["moments"]["healthy"]
     print(f"{name}: longest outage {outage:g} s, healthy after {healthy:g} s (load {os.getloadavg()[0]:.0f})")
     return row
@@ -124,5 +124,6 @@ def test_a_full_disk_is_freed(machine: Machine) -> None:
     machine.ssh("systemctl disable --now nginx")
     machine.ssh("journalctl --rotate --vacuum-time=1s")  # a new sender would need minutes for the old records
     set_up(machine, LOGS)
-    drill(machine, "logs/receivers/disk-full", lambda: int(machine.ssh(FREE)) == 0)
+    # The verdict is "unmeasured" because the test client of logs needs a second node.
+    drill(machine, "logs/receivers/disk-full", lambda: int(machine.ssh(FREE)) == 0, verdict="unmeasured")
     assert int(machine.ssh(FREE)) > 10_000
