@@ -213,7 +213,7 @@ def take_offline(cluster: Path, passphrase_file: Path | None, file: Path) -> Non
         authority.root()
         offline_root.take_offline(authority, file, passphrase(passphrase_file, confirm=True))
     click.echo(f"the root CA's key was moved to {file}; make a copy of the file, and keep the passphrase")
-    click.echo("warning: earlier backups of secrets.yml, also those on the nodes, still contain the key", err=True)
+    click.echo("warning: the key is still in earlier backups of secrets.yml, including those on nodes", err=True)
     click.echo(f"next: when it is needed again: {command_line(workspace, 'certs bring-online FILE')}", err=True)
 
 

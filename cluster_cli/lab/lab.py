@@ -155,16 +155,15 @@ class Lab:
         self._fix_hardware_addresses()
         return states
 
-    def down(self, notify: Notify, *, force: bool = False) -> list[str]:
+    def down(self, notify: Notify) -> list[str]:
         """Remove all containers, their anonymous volumes and the networks. Return the names of what was removed.
 
         The image is kept. Raises ClusterError if the lab was created from another topology file that still
-        exists, unless `force` is set.
+        exists.
         """
         present = self._present()
-        if not force:
-            others = plan.from_other_topology(present.values(), self.topology_path)
-            plan.refuse_foreign(self.name, others, even_stopped=True)
+        others = plan.from_other_topology(present.values(), self.topology_path)
+        plan.refuse_foreign(self.name, others, even_stopped=True)
         for name in sorted(present):
             notify(name, "removing")
         removed = sorted(each.name for each in present.values())

@@ -13,7 +13,7 @@ WITHOUT_CLIENTS = ("backup", "coordination")  # drills only check the health of 
 def is_measured(
     topology: Topology, target: DrillTarget, clients: Iterable[str], unmeasured: Collection[str]
 ) -> bool:
-    """Return whether at least one test client of the service was measured, or the service never has any."""
+    """Return whether a test client of the service was measured. It is true for kinds without clients."""
     return target.kind in WITHOUT_CLIENTS or bool(set(clients_of(topology, target, clients)) - set(unmeasured))
 
 
@@ -24,7 +24,7 @@ def clients_of(topology: Topology, target: DrillTarget, clients: Iterable[str]) 
 
 
 def prefixes(topology: Topology, target: DrillTarget) -> Iterable[str]:
-    """Return how the names of a service's clients begin."""
+    """Return the name prefixes of a service's clients."""
     name = target.name.partition("/")[2]
     match target.kind:
         case "load-balancer" | "virtual-ips":

@@ -117,7 +117,7 @@ def cut_link(victim: Victim) -> Request:
 
 
 def cut_servers(victim: Victim) -> Request:
-    """Return the request to drop the packets between a load balancer and all nodes that are no load balancers."""
+    """Return the request to drop the packets between a load balancer and all other kinds of nodes."""
     return {"fault": "cut", "from": victim.addresses(set(victim.other_nodes) - set(victim.target.nodes))}
 
 

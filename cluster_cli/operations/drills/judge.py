@@ -81,7 +81,7 @@ def missing_takeover(drill: Drill, seen: Observed, clients: Iterable[Measured]) 
     seconds = seen.ended - seen.began
     for client in () if drill.needs_force else clients:
         if any(first < seconds / 2 and last >= seconds for first, last in client.outages):
-            yield f"{client.name}: no other node took over within the {seconds:.0f} s of the fault (--seconds)"
+            yield f"{client.name}: no other node took over within the {seconds:.0f} s of the fault"
 
 
 def missing_copy(drill: Drill, seen: Observed) -> Iterator[str]:

@@ -7,13 +7,14 @@ from cluster_cli.operations.drills.clients import ClientSettings
 from cluster_cli.render.picture import Endpoint, endpoints
 from cluster_cli.render.workspace import Workspace
 from cluster_cli.security.certificates.cluster_certificates import tls_authority_of
+from cluster_cli.services.load_balancer.frontend_variables import limit
+from cluster_cli.topology.fields import SECOND
 from cluster_cli.topology.frontends import Frontend
 from cluster_cli.topology.load_balancers import LoadBalancer
 from cluster_cli.topology.model import Topology
 from cluster_node.drill.web import EVERY
 
 PORTS = {"http": 80, "https": 443}
-UNIT_SECONDS = {"s": 1, "m": 60, "h": 3600}
 LIMIT_USED = 0.8  # the share of a frontend's rate limit that its clients may use
 LONGEST_INTERVAL = 0.25  # seconds; longer pauses between requests would look like outages
 
@@ -64,13 +65,12 @@ def requested_host(topology: Topology, endpoint: Endpoint) -> str:
 
 
 def allowed_interval(balancer: LoadBalancer, frontend: Frontend) -> float | None:
-    """Return the seconds between a client's requests that respect the frontend's rate limit.
+    """Return how many seconds a client waits between requests, to stay below the frontend's rate limit.
 
     Return None if the limit is too strict to measure outages. The load balancer then answers most requests itself.
     """
-    if not frontend.limit:
+    if not (rate := limit(frontend)):
         return EVERY
-    requests, _, period = frontend.limit.partition("/")
-    seconds = int(period[:-1] or 1) * UNIT_SECONDS[period[-1]]
-    interval = seconds * max(1, len(balancer.virtual_ips)) / (int(requests) * LIMIT_USED)  # a client per address
+    clients = max(1, len(balancer.virtual_ips))  # one for each address; they share the limit
+    interval = clients * rate["period_ms"] / SECOND / (rate["requests"] * LIMIT_USED)
     return max(EVERY, interval) if interval <= LONGEST_INTERVAL else None

@@ -38,7 +38,8 @@ def playbook_digests(
         file = resolve_path(path, playbook.file)
         files = used_files(file, path)
         contents = {os.path.relpath(file, path.parent): content(file) for file in files}
-        templates = [content(each) for each in file.parent.rglob("*.j2") if each.is_file()]  # even unnamed ones
+        # A task can compute the name of a template, so all templates count.
+        templates = [content(each) for each in file.parent.rglob("*.j2") if each.is_file()]
         words = {word for text in (*contents.values(), *templates) for word in re.findall(rb"\w+", text)}
         common = hashlib.sha256(repr(sorted(contents.items())).encode())
         common.update(other_files(file, files, path).encode())

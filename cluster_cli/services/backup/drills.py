@@ -25,7 +25,7 @@ def drills(topology: Topology) -> Iterator[DrillTarget]:
             (Members("backup", name, tuple(stores), needed=0),),
             unit="",
             port=0,
-            only_process=bool(databases) and name not in databases,  # the databases have the faults of the nodes
+            only_process=bool(databases) and name not in databases,  # node faults are listed under the databases
             clients_wait=True,
             job=f"cluster-backup@{job}:{name}.service",
             key=KEY,

@@ -65,7 +65,7 @@ def main():
         supports_check_mode=True,
     )
     ledger.record_initial_state()
-    own = ledger.read()["packages"]  # their configuration is the cluster's, even if they were removed in between
+    own = ledger.read()["packages"]  # the cluster installed these earlier, so it wrote their configuration
     ledger.add("configured", [name for name in module.params["configured"] if name not in own])
     ledger.add("packages", module.params["name"])
     ledger.add("removed", module.params["removed"])
