@@ -19,6 +19,7 @@ Raw = dict[str, Any]
 SPEC_TASK = "Validating arguments against arg spec"  # only in playbooks of the user
 MAX_DIFF = 20_000
 PROGRESS = re.compile(r"(?P<kind>progress of|note on) (?P<node>\S+): (?P<text>.+)")  # plugin_utils/progress.py
+RESCUED = "the failure is rescued"  # callback/report_rescues.py prints a line right after each failure
 
 
 class Translator:
@@ -45,11 +46,15 @@ class Translator:
         self.counts = {"changed": 0, "failed": 0, "unreachable": 0}
         self.failures: list[TaskEnded] = []
         self.stats: Raw = {}
+        self.undecided: Raw | None = None  # a failure, until the next event shows whether it is rescued
 
     def __call__(self, raw: Raw) -> None:
         """Translate one event of ansible-runner."""
         kind, data = raw.get("event", ""), raw.get("event_data", {})
-        if kind == "playbook_on_play_start":
+        self.decide(rescued=kind == "verbose" and RESCUED in raw.get("stdout", ""))
+        if kind == "runner_on_failed" and not data.get("ignore_errors"):
+            self.undecided = data
+        elif kind == "playbook_on_play_start":
             self.play(data)
         elif kind == "playbook_on_task_start":
             self.emit(TaskStarted(self.name, data.get("role", ""), plain_task(data.get("task", ""))))
@@ -78,7 +83,13 @@ class Translator:
             if stage:
                 self.emit(StageStarted(stage.name, stage.title))
 
-    def result(self, status: TaskStatus, data: Raw) -> None:
+    def decide(self, *, rescued: bool) -> None:
+        """Handle the failure that waits for this decision, if there is one."""
+        data, self.undecided = self.undecided, None
+        if data is not None:
+            self.result("failed", data, rescued=rescued)
+
+    def result(self, status: TaskStatus, data: Raw, *, rescued: bool = False) -> None:
         """Handle the end of a task on a node."""
         res = data.get("res") or {}
         if status == "ok" and res.get("changed"):
@@ -92,7 +103,7 @@ class Translator:
             seconds=round(float(data.get("duration") or 0), 3),
             message=self.redact(result_message(status, data.get("task_action", ""), res)),
             diff=self.redact(diff_of(res))[:MAX_DIFF] if status == "changed" else "",
-            ignored=bool(data.get("ignore_errors")),
+            ignored=rescued or bool(data.get("ignore_errors")),
         )
         if status in self.counts and not ended.ignored:
             self.counts[status] += 1
@@ -102,6 +113,7 @@ class Translator:
 
     def end(self) -> None:
         """End the current stage, if there is one."""
+        self.decide(rescued=False)
         if self.stage:
             self.emit(StageEnded(self.name, round(self.clock() - self.started, 3), **self.counts))
         self.stage, self.counts = None, dict.fromkeys(self.counts, 0)

@@ -8,7 +8,7 @@ from cluster_cli.runs.ansible_settings import OURS
 from cluster_cli.security.secrets.vault import VaultKey
 from cluster_cli.topology.playbook_files import VARIABLES
 
-CALLBACKS = ("cluster.core.stop_between_tasks", "cluster.core.mark_processes")
+CALLBACKS = ("cluster.core.stop_between_tasks", "cluster.core.mark_processes", "cluster.core.report_rescues")
 SYSTEM = ("/usr/share/ansible", "/etc/ansible")
 
 

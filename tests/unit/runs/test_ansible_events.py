@@ -104,5 +104,6 @@ def test_secrets_are_taken_out_before_a_text_is_cut() -> None:
     data = {"host": "a", "task": "t", "res": {"changed": True, "diff": {"prepared": long}}}
     translator({"event": "runner_on_ok", "event_data": data})
     translator({"event": "runner_on_failed", "event_data": {**data, "res": {"msg": "no geheim here"}}})
+    translator.end()
     assert not [event for event in found if "gehe" in str(event)]
     assert translator.failures[0].message == "no [secret db] here"

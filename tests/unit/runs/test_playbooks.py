@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from cluster_cli.base.events import Event, StageStarted, TaskEnded, TaskStatus
+from cluster_cli.base.events import Event, StageEnded, StageStarted, TaskEnded, TaskStatus
 from cluster_cli.contract.host import Host
 from cluster_cli.render.inventory import Inventory
 from cluster_cli.render.stages import Stage
@@ -29,6 +29,17 @@ TASKS = """\
   ansible.builtin.template: {src: app.j2, dest: "{{ target }}"}
 """
 TEMPLATE = "{{ app_port }} {{ app_token }} {{ ansible_system }} {{ groups['web'] | join(',') }}"
+RESCUES = """\
+- hosts: web
+  gather_facts: false
+  tasks:
+    - block:
+        - {name: First attempt, ansible.builtin.fail: {}}
+      rescue:
+        - {name: Second attempt, ansible.builtin.fail: {}, when: inventory_hostname == "web2"}
+      always:
+        - {name: Clean up, ansible.builtin.debug: {}}
+"""
 LOCAL = {"ansible_connection": "local", "ansible_become": False}
 
 
@@ -63,6 +74,23 @@ def test_roles_variables_and_facts_are_found(tmp_path: Path, monkeypatch: pytest
     assert done.changed == 1
     assert {event.stage for event in events if isinstance(event, StageStarted)} == {"app"}
     assert {event.node for event in events if isinstance(event, TaskEnded)} == {"web1", "localhost"}
+
+
+def test_a_failure_counts_only_if_it_is_not_rescued(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setenv("XDG_CONFIG_HOME", str(tmp_path / "config"))
+    monkeypatch.setenv("XDG_RUNTIME_DIR", str(tmp_path))
+    write(tmp_path, {"app.yml": RESCUES})
+    inventory = Inventory("shop", tuple(Host(name, "127.0.0.1", ("web",), LOCAL) for name in ("web1", "web2")))
+    stage = Stage("app", "Run app.yml", ("app",), file=tmp_path / "app.yml")
+    events: list[Event] = []
+    converge(inventory, [stage], tmp_path, events.append, own=PlaybookSettings(tmp_path / "topology.yml", "shop"))
+    failed = [each for each in events if isinstance(each, TaskEnded) and each.status == "failed"]
+    assert sorted((each.task, each.node, each.ignored) for each in failed) == [
+        ("First attempt", "web1", True),
+        ("First attempt", "web2", True),
+        ("Second attempt", "web2", False),
+    ]
+    assert [each.failed for each in events if isinstance(each, StageEnded)] == [1]
 
 
 def failure(stage: str, status: TaskStatus = "failed") -> TaskEnded:
