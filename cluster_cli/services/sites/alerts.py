@@ -6,7 +6,7 @@ from cluster_cli.contract.alerts import Alert, absent, urgent_seconds
 from cluster_cli.topology.fields import SECOND
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.monitoring import Monitoring
-from cluster_cli.topology.site_pairs import pairs, share_pairs, share_site
+from cluster_cli.topology.site_pairs import Pair, pairs, share_pairs, share_site
 
 
 def alerts(topology: Topology, monitoring: Monitoring) -> Iterator[Alert]:
@@ -57,13 +57,9 @@ def database_alerts(topology: Topology, now: int) -> Iterator[Alert]:
         "the writes of database <database> do not reach its other site",
         now,
     )
-    limits = {name: max(1, topology.databases[name].max_lag // SECOND) for name in known}
     yield Alert(
         "SiteLagging",
-        " or ".join(
-            f'min by (database, group) (cluster_site_delay_seconds{{database="{name}"}}) > {limit}'
-            for name, limit in limits.items()
-        ),
+        " or ".join(expr for pair in known.values() for expr in lagging(topology, pair)),
         "warning",
         "<group> is <duration> behind the active site of database <database>",
         now,
@@ -75,3 +71,10 @@ def database_alerts(topology: Topology, now: int) -> Iterator[Alert]:
         "both sites of database <database> take writes",
         now,
     )
+
+
+def lagging(topology: Topology, pair: Pair) -> Iterator[str]:
+    """Yield PromQL for each site of a database that has a result if the site exceeds its own `max_lag`."""
+    for site, operator in ((pair.first, "="), (pair.second, "!=")):
+        delay = f'cluster_site_delay_seconds{{database="{pair.first}",group{operator}"{pair.first}"}}'
+        yield f"min by (database, group) ({delay}) > {max(1, topology.databases[site].max_lag // SECOND)}"

@@ -107,3 +107,13 @@ def test_ansible_finds_nothing_to_template() -> None:
 def test_urgent_alerts_fire_sooner() -> None:
     by_name = {rule["alert"]: rule["for"] for rule in RULES}
     assert (by_name["NodeDown"], by_name["DiskFilling"]) == ("30s", "150s")
+
+
+def test_each_site_may_lag_by_its_own_limit() -> None:
+    text = (ROOT / "tests/golden/inventories/two-sites.yml").read_text(encoding="utf-8")
+    text = text.replace("    through: east\n", "    through: east\n    max_lag: 5m\n")
+    text = text.replace("    through: west\n", "    through: west\n    max_lag: 20s\n")
+    rules = alert_cases.rules(parse(text + "monitoring: {nodes: [witness1]}\n"))
+    (expr,) = (rule["expr"] for rule in rules if rule.get("alert") == "SiteLagging")
+    assert '{database="main",group="main"}) > 300' in expr
+    assert '{database="main",group!="main"}) > 20' in expr
