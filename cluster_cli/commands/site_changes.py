@@ -1,7 +1,7 @@
 """cluster site switch, promote, rejoin and writes"""
 
 import json
-from collections.abc import Mapping
+from collections.abc import Callable, Collection, Mapping
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, cast
 
@@ -128,7 +128,9 @@ def writes(site: str, sql: bool, cluster: Path, output: str) -> None:
             raise click.UsageError(f"{name} is a share, and --sql is only for databases")
         show_saved_files(LiveShare(name, workspace.topology.shares[name], workspace), output)
         return
-    live = Live(name, workspace.topology.databases[name], workspace)
+    live = Live(
+        name, workspace.topology.databases[name], workspace, tell=lambda _, text: click.echo(text, err=True)
+    )
     saved = saved_writes(live)
     if sql:
         click.get_current_context().exit(int(print_file(live, *saved[0]) != 0))
@@ -178,7 +180,37 @@ def run_on_sites(
     operations = {name: for_databases if name in topology.databases else for_shares for name in names}
     if for_caches:
         operations |= dict.fromkeys(caches_at(topology, site), for_caches)
-    for name, operation in operations.items():
-        result = operate(cluster, Request(verb, name, options, **rest), cast("Operation", operation))
+
+    def run(name: str) -> None:
+        result = operate(cluster, Request(verb, name, options, **rest), cast("Operation", operations[name]))
         if output == "json":
             click.echo(result.as_json(verb))
+
+    if verb == "site-promote" and len(operations) > 1:
+        run_despite_failures(operations, run)
+    else:
+        for name in operations:
+            run(name)
+
+
+def run_despite_failures(names: Collection[str], run: Callable[[str], None]) -> None:
+    """Call `run` for each name, so that one failure does not keep other services down. Raise ClusterError last.
+
+    Stop at once if the user does not confirm, or if another run has the lock.
+    """
+    from cluster_cli.base.errors import ClusterError, Exit
+
+    failures = []
+    for name in names:
+        try:
+            run(name)
+        except ClusterError as error:
+            if error.code not in (Exit.FAILED, Exit.UNREACHABLE):
+                raise
+            click.echo(f"error: {error}", err=True)
+            failures.append((name, error))
+    if failures:
+        what, first = f"the command failed for {', '.join(name for name, _ in failures)}", failures[0][1]
+        raise ClusterError(
+            what, why="; ".join(each.what for _, each in failures), hint=first.hint, code=first.code
+        )

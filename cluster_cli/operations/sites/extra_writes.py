@@ -22,9 +22,12 @@ def saved_writes(live: Live) -> list[tuple[str, Saved]]:
     """Return each saved file with its node, the newest first. Raises ClusterError if there is none."""
     answers = outcomes(live, live.nodes, LIST)
     rows = [(node, *line.split(" ", 1)) for node, answer in answers.items() for line in answer.stdout.splitlines()]
+    silent = [node for node, answer in answers.items() if answer.rc != 0]
     if rows:
+        if silent:  # each file is on only one node
+            live.tell("", f"warning: {', '.join(silent)} did not answer, and may have newer saved writes")
         return [(node, json.loads(text)) for node, _, text in sorted(rows, key=lambda row: -int(row[1]))]
-    if silent := [node for node, answer in answers.items() if answer.rc != 0]:
+    if silent:
         what = f"no saved writes of {live.name} were found"
         why = f"{', '.join(silent)} did not answer"
         raise ClusterError(what, why=why, hint="see: cluster status", code=Exit.UNREACHABLE)

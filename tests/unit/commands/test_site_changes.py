@@ -1,0 +1,60 @@
+"""The commands that promote a whole location, and that show saved writes."""
+
+import json
+from pathlib import Path
+from types import SimpleNamespace
+
+import pytest
+from click.testing import CliRunner
+
+from cluster_cli.base.errors import ClusterError, Exit
+from cluster_cli.base.outcome import Outcome
+from cluster_cli.commands.main import Session
+from cluster_cli.commands.site import command
+from cluster_cli.databases import operation
+from cluster_cli.operations.sites import extra_writes
+from cluster_cli.render.load import parse
+from cluster_cli.render.workspace import Workspace
+
+TOPOLOGY = parse((Path(__file__).parents[2] / "golden/inventories/two-sites.yml").read_text())
+SAVED = {"file": "/saved/a.sql", "after": "1-1-80", "transactions": 2, "schema_changes": 0, "rows": {}}
+
+
+@pytest.fixture(autouse=True)
+def workspace(monkeypatch):
+    monkeypatch.setattr(Workspace, "open", lambda _: SimpleNamespace(topology=TOPOLOGY))
+
+
+@pytest.mark.parametrize(
+    ("verb", "code", "expected"),
+    [
+        ("promote", Exit.FAILED, ["main-west", "stock"]),
+        ("promote", Exit.USAGE, ["main-west"]),
+        ("promote", Exit.LOCKED, ["main-west"]),
+        ("switch", Exit.FAILED, ["main-west"]),
+    ],
+    ids=["failed", "not confirmed", "locked", "switch"],
+)
+def test_only_a_promotion_continues_after_a_failure(monkeypatch, verb, code, expected):
+    tried = []
+
+    def operate(_cluster, request, _module):
+        tried.append(request.database)
+        if request.database == "main-west":
+            raise ClusterError("the hook failed", hint="fix it", code=code)
+
+    monkeypatch.setattr(operation, "operate", operate)
+    error = CliRunner().invoke(command, [verb, "west"], obj=Session()).exception
+    assert tried == expected
+    assert (error.code, error.hint) == (code, "fix it")
+    assert "the hook failed" in str(error)
+
+
+@pytest.mark.parametrize(("code", "warns"), [(255, True), (0, False)])
+def test_saved_writes_name_the_nodes_that_may_have_newer_ones(monkeypatch, code, warns):
+    answers = {"east1": Outcome(code, "", ""), "east2": Outcome(0, f"100 {json.dumps(SAVED)}\n", "")}
+    monkeypatch.setattr(extra_writes, "outcomes", lambda *_: answers)
+    monkeypatch.setattr(extra_writes, "print_file", lambda *_: 0)
+    result = CliRunner().invoke(command, ["writes", "main", "--sql"], obj=Session())
+    assert (result.exit_code, result.stdout) == (0, "")
+    assert ("east1 did not answer" in result.stderr) == warns
