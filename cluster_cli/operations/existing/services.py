@@ -89,6 +89,8 @@ def replaced_on_node(topology: Topology, host: Host, answer: Mapping[str, Any]) 
     if host.vars.get("firewall_enabled") and not answer["filtered"]:
         reported = {(each.service, port) for each in taken for port in each.ports}
         yield from closed_ports(host, [each for each in others if (name_of(each), each["port"]) not in reported])
+        if answer["units"].get("keepalived") and "keepalived" not in software:
+            yield blocked_vrrp(host.name)
         yield from other_firewalls(host.name, answer["firewalls"])
     for name in answer["passwords"]:
         yield Replaced(
@@ -214,6 +216,17 @@ def closed_ports(host: Host, others: list[dict[str, Any]]) -> Iterator[Replaced]
             (each["port"],),
             protocol=each["protocol"],
         )
+
+
+def blocked_vrrp(node: str) -> Replaced:
+    """Return the entry for a keepalived that the cluster does not configure. VRRP has no port."""
+    return Replaced(
+        node,
+        "keepalived",
+        "firewall",
+        "keepalived takes its virtual IPs even while another machine holds them, because the firewall drops VRRP",
+        "add its addresses to `virtual_ips` of a load balancer, or set `firewall: {enabled: false}`",
+    )
 
 
 def name_of(socket: Mapping[str, Any]) -> str:

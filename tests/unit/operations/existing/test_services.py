@@ -135,3 +135,10 @@ def test_the_port_of_an_undeclared_database_is_reported_as_closed(found: Found) 
     """The firewall would close this port like any other undeclared port."""
     (closed,) = found("app", sockets=[socket(3306, "mariadb", process="mariadbd")])
     assert "can no longer be reached on port 3306" in closed.consequence
+
+
+def test_a_keepalived_outside_the_topology_needs_consent(found: Found) -> None:
+    """The firewall drops its advertisements, so two machines would hold its virtual IPs."""
+    (only,) = found("app", units={"keepalived": True})
+    assert (only.service, only.stage, only.asks) == ("keepalived", "firewall", True)
+    assert not found("app", units={"keepalived": False})
