@@ -16,6 +16,11 @@ NAME = "edge"
 SECOND_NODE = "a virtual IP needs a second node; give that machine to `cluster adopt`, too"
 NO_BALANCER = "a virtual IP belongs to a load balancer, and this machine has none"
 ONE_ENGINE = "a node runs one load balancer, and this node already runs haproxy"
+HSTS = (
+    "with `redirect`, port 443 sends an HSTS header, so browsers refuse plain HTTP for half a year; "
+    "to avoid that, redirect in `config`"
+)
+ONLY_IPV4 = "the frontends listen only on IPv4; for clients that use IPv6, see docs/how-to/networks.md"
 
 
 def found_on(machine: Machine, nodes: Mapping[str, str], shared: Sequence[str]) -> Balancer | None:
@@ -33,7 +38,19 @@ def found_on(machine: Machine, nodes: Mapping[str, str], shared: Sequence[str]) 
         nginx = nginx_balancer(files["nginx"], addresses)
     if haproxy and nginx:
         haproxy.left.append(Left(SourceLine(machine.name, "/etc/nginx/nginx.conf", 1), "nginx", ONE_ENGINE))
-    return haproxy or nginx
+    if found := haproxy or nginx:
+        found.left += changes_for_clients(machine, found)
+    return found
+
+
+def changes_for_clients(machine: Machine, found: Balancer) -> Iterator[Left]:
+    """Yield what clients will notice, although the topology expresses the configuration lines."""
+    for frontend in found.frontends.values():
+        if "redirect" in frontend:
+            yield Left(frontend["redirect"].source, "redirect to HTTPS", HSTS)
+    for interface, address in machine.configuration["addresses"] if found.frontends else ():
+        if ":" in address:
+            yield Left(SourceLine(machine.name, interface, 0), address, ONLY_IPV4)
 
 
 def groups(found: Sequence[Balancer], instances: Sequence[Instance]) -> list[list[Balancer]]:

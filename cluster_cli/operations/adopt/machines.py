@@ -154,7 +154,8 @@ def ssh_settings(machine: Machine, address: str) -> Iterator[tuple[str, Any]]:
         yield "sudo", False
     if known["port"] != "22":
         yield "port", int(known["port"])
-    if known["hostname"] not in (address, machine.name, machine.destination):
+    own = [str(each.ip) for _, each in machine.addresses]  # includes virtual IPs, which can move away
+    if known["hostname"] not in (address, machine.name, *own):
         yield "host", known["hostname"]
     if known["identityfile"] not in DEFAULT_KEYS:
         yield "key", known["identityfile"]

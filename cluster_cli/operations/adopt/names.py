@@ -31,5 +31,5 @@ def renamed(text: str, names: Mapping[str, str], before: str) -> str:
 
     `before` is a regular expression that matches the text in front of a name.
     """
-    pattern = re.compile(rf"(?P<before>{before})(?P<name>[^\s;/:]+)")
+    pattern = re.compile(rf"(?P<before>{before})(?P<name>[^\s;/:)]+)")
     return pattern.sub(lambda match: match["before"] + names.get(match["name"], match["name"]), text)

@@ -59,9 +59,11 @@ def backend(section: Section, nodes: Mapping[str, str], status: int | None, left
     servers = [server(line, defaults) for line in section.take("server")]
     if not servers or not all(is_host(each.address) for each in servers):
         raise CopyError("its servers are not hosts" if servers else "it has no servers")
+    port = servers[0].port
+    if not port or not all(each.port for each in servers):  # haproxy then uses the port that the client chose
+        raise CopyError("a server has no fixed port")
     mode, balance, retries = section.last("mode"), section.last("balance"), section.last("retries")
     is_tcp = mode is None or mode.words[1] == "tcp"
-    port = next((each.port for each in servers if each.port), 80)
     found: dict[str, Any] = {
         "port": From(port, servers[0].line.source, sources_of(defaults)),
         "servers": entries(servers, port, nodes),

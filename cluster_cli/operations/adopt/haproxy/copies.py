@@ -3,12 +3,10 @@
 from collections.abc import Collection, Iterable, Iterator, Mapping
 
 from cluster_cli.operations.adopt.haproxy.covered import NO_PASSWORD, STATISTICS, has_password, possible_secrets
-from cluster_cli.operations.adopt.haproxy.lines import sources_of
+from cluster_cli.operations.adopt.haproxy.lines import BACKEND, sources_of
 from cluster_cli.operations.adopt.haproxy.sections import PROXIES, Line, Section
 from cluster_cli.operations.adopt.names import renamed
 from cluster_cli.operations.adopt.source import From, Left, SourceLine
-
-BACKEND = r"^(?:use_backend|default_backend)\s+"
 
 
 def copies(

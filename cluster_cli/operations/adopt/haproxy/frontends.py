@@ -6,7 +6,7 @@ from typing import Any
 
 from cluster_cli.operations.adopt.haproxy.binds import Bind, binds, distinct, tls
 from cluster_cli.operations.adopt.haproxy.covered import own_lines
-from cluster_cli.operations.adopt.haproxy.lines import config, inherited, is_for_servers, sources_of
+from cluster_cli.operations.adopt.haproxy.lines import BACKEND, config, inherited, is_for_servers, sources_of
 from cluster_cli.operations.adopt.haproxy.routes import routes
 from cluster_cli.operations.adopt.haproxy.sections import Line, Section
 from cluster_cli.operations.adopt.haproxy.servers import duration
@@ -46,6 +46,8 @@ def frontends(section: Section, around: Surroundings, left: list[Left]) -> dict[
     found = distinct(list(binds(section)))
     if not found or not all(bind.port for bind in found):
         raise CopyError("a frontend needs a single port in each `bind` line")
+    if section.kind == "listen" and section.has("stick-table") and tracks_clients(section):
+        raise CopyError("its `stick-table` is used by rules for clients")
     notes: list[Left] = []
     heads = list(listening(found, around, notes))
     base, redirect = content(section, around, notes)
@@ -55,6 +57,11 @@ def frontends(section: Section, around: Surroundings, left: list[Left]) -> dict[
         raise CopyError("it has no `default_backend`, or that backend is copied too")
     left += notes
     return ports
+
+
+def tracks_clients(section: Section) -> bool:
+    """Return whether a rule of a section counts clients in a stick table."""
+    return any(word.startswith("track-sc") for line in section.lines for word in line.words)
 
 
 def listening(
@@ -97,15 +104,15 @@ def content(section: Section, around: Surroundings, left: list[Left]) -> tuple[d
     }
     rest = [line for line in lines if line not in redirects]
     if not redirects or any(line.words[0] in RULES for line in rest):
-        return base | config(lines, [renamed(line.text, names, r"^use_backend\s+") for line in lines]), {}
-    own = config(rest, [line.text for line in rest])
+        return base | config(lines, [renamed(line.text, names, BACKEND) for line in lines]), {}
+    own = config(rest, [renamed(line.text, names, BACKEND) for line in rest])
     return base | own, {"redirect": From(around.secure, redirects[0].source, sources_of(redirects))} | own
 
 
 def for_clients(section: Section) -> Section:
     """Return a copy of a section with only its frontend settings, including those inherited from `defaults`."""
-    copy = section.copy()
-    own = [line for line in section.lines if not is_for_servers(line) and not line.begins("bind")]
+    copy, is_listen = section.copy(), section.kind == "listen"
+    own = [line for line in section.lines if not (is_listen and is_for_servers(line)) and not line.begins("bind")]
     copy.lines, copy.inherited = [*inherited(section, servers=False), *own], []
     return copy
 

@@ -31,7 +31,12 @@ OPTIONS = frozenset(
         *("redispatch", "srvtcpka", "transparent"),
     ]
 )
-RULES = ("http-request", "http-response", "http-after-response", "tcp-request", "tcp-response", "acl", "log")
+CUMULATIVE = (  # such a line in a section does not replace those of `defaults`
+    *("http-request", "http-response", "http-after-response", "tcp-request", "tcp-response", "acl", "log"),
+    "default-server",
+)
+# matches the text in front of the name of a backend, in rules and in sample fetches
+BACKEND = r"^(?:use_backend|default_backend)\s+|\b(?:nbsrv|srv_is_up|connslots|be_conn|be_sess_rate|queue)\("
 TIMEOUTS = frozenset({"check", "connect", "queue", "server", "server-fin", "tunnel"})
 
 
@@ -52,7 +57,7 @@ def inherited(section: Section, servers: bool) -> list[Line]:
     return [
         line
         for line in section.inherited
-        if is_for_servers(line) == servers and (line.words[0] in RULES or setting(line) not in own)
+        if is_for_servers(line) == servers and (line.words[0] in CUMULATIVE or setting(line) not in own)
     ]
 
 

@@ -13,6 +13,7 @@ SETTINGS = ("inter", "fall", "rise", "weight", "port")  # each is followed by it
 FLAGS = ("check", "no-check", "backup")
 VALUED = frozenset({"cookie", "id", "track", "sni", "alpn", "source", "maxconn", "minconn"})
 INTERVAL, FALL = "2000", "3"  # haproxy's defaults of `inter` and `fall`
+LONGEST = "1d"  # the longest duration that a topology accepts
 
 
 @dataclass(frozen=True)
@@ -112,10 +113,18 @@ def timing(servers: Iterable[Server], limit: Line | None) -> dict[str, Any]:
 
 
 def duration(text: str) -> str:
-    """Convert a haproxy time value to a duration of the topology. A value without a unit means milliseconds."""
-    if text.isdigit():
-        return duration_text(int(text) or 1)
-    return text if milliseconds(text) else "1ms"  # such as 500us
+    """Convert a haproxy time value to a duration of the topology.
+
+    A value without a unit means milliseconds. 0 means no limit, so it becomes the longest duration.
+    """
+    if milliseconds(text):
+        return text
+    number = text.rstrip("usmhd")
+    if not number.isdigit():  # such as a variable: validation reports it
+        return text
+    if int(number) == 0:
+        return LONGEST
+    return duration_text(max(1, int(number) // 1000) if text.endswith("us") else int(number))
 
 
 def is_host(text: str) -> bool:

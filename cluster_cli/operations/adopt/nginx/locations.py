@@ -1,5 +1,6 @@
 """Convert the settings of nginx's locations to the fields of a backend, including its `config` field."""
 
+import re
 from collections.abc import Iterator, Sequence
 from typing import Any
 
@@ -13,10 +14,15 @@ from cluster_cli.operations.adopt.nginx.covered import (
 )
 from cluster_cli.operations.adopt.nginx.directives import Directive
 from cluster_cli.operations.adopt.source import CopyError, From, Left
-from cluster_cli.topology.fields import milliseconds
+from cluster_cli.topology.fields import duration_text, milliseconds
 
 TIMEOUTS = {"proxy_connect_timeout": "connect_timeout", "proxy_read_timeout": "server_timeout"}
 STREAM_TIMEOUTS = {"proxy_connect_timeout": "connect_timeout", "proxy_timeout": "stream_timeout"}
+DAY = 86_400_000  # milliseconds
+UNITS = {  # in milliseconds; see nginx's documentation, "Configuration file measurement units"
+    **{"ms": 1, "": 1000, "s": 1000, "m": 60_000, "h": 3_600_000},
+    **{"d": DAY, "w": 7 * DAY, "M": 30 * DAY, "y": 365 * DAY},
+}
 HEADERS = ("host", "x-forwarded-for", "x-forwarded-proto", "upgrade", "connection")  # the cluster sets them
 SET = frozenset(  # the cluster sets them for each backend, and nginx accepts them only once
     [
@@ -78,5 +84,8 @@ def config(lines: Sequence[Directive]) -> dict[str, From]:
 
 
 def duration(text: str) -> str:
-    """Return an nginx time value as a duration of the topology. Without a unit, it is in seconds."""
-    return text if milliseconds(text) else f"{text}s" if text.isdigit() else "60s"
+    """Return an nginx time value, such as 90 or 1h30m, as a duration of the topology, which is at most one day."""
+    if milliseconds(text):
+        return text
+    total = sum(int(number) * UNITS[unit] for number, unit in re.findall(r"(\d+)(ms|[smhdwMy]|)", text))
+    return "1d" if total >= DAY else duration_text(total)

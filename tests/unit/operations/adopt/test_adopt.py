@@ -120,3 +120,25 @@ def test_settings_that_differ_within_a_pair_are_listed(monkeypatch: pytest.Monke
 def test_a_virtual_ip_without_a_load_balancer_is_listed(monkeypatch: pytest.MonkeyPatch) -> None:
     found = adopted(monkeypatch, *(machine(number, nginx="http { }") for number in (11, 12)))
     assert [row.text for row in found.left] == ["10.0.0.100/24", "10.0.0.100/24"]
+
+
+@pytest.mark.parametrize("user", ["", "ops@"])
+@pytest.mark.parametrize(("host", "expected"), [("203.0.113.5", "203.0.113.5"), ("10.0.0.100", None)])
+def test_a_public_address_is_kept_for_ssh_but_a_virtual_ip_is_not(
+    user: str, host: str, expected: str | None
+) -> None:
+    found = replace(machine(11), destination=user + host, ssh={**machine(11).ssh, "hostname": host})
+    assert dict(ssh_settings(found, "10.0.0.11")).get("host") == expected
+
+
+def test_a_redirect_is_listed_because_it_adds_hsts(monkeypatch: pytest.MonkeyPatch) -> None:
+    lines = "bind *:80\n bind *:443 ssl crt /etc/shop.pem\n redirect scheme https unless { ssl_fc }"
+    found = adopted(monkeypatch, *(machine(number, HAPROXY.replace("bind *:80", lines)) for number in (11, 12)))
+    assert [row.source.line for row in found.left if "HSTS" in row.why] == [7, 7]
+
+
+def test_ipv6_addresses_of_a_load_balancer_are_listed(monkeypatch: pytest.MonkeyPatch) -> None:
+    """The frontends of the topology listen only on IPv4."""
+    both = machine(11, HAPROXY.replace("*:80", ":::80 v4v6"))
+    both.configuration["addresses"].append(["eth0", "2001:db8::11/64"])
+    assert [row.text for row in adopted(monkeypatch, both, machine(12)).left] == ["2001:db8::11/64"]

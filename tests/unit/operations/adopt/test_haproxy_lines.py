@@ -2,6 +2,7 @@
 
 import pytest
 
+from cluster_cli.render.load import parse
 from tests.unit.operations.adopt.test_adopt import KEEPALIVED, adopted, machine
 
 SITE = "defaults\n  mode http\n{defaults}\nfrontend web\n{web}\n  default_backend app\n"
@@ -141,3 +142,44 @@ def test_copied_frontends_keep_their_defaults_of_tls(monkeypatch: pytest.MonkeyP
     assert f"global\n        {line}\n" in text
     _, left = result(monkeypatch, TLS, more=f"global\n  {line}\n")
     assert f"{line}: use `tls.minimum` of the frontends" in left
+
+
+@pytest.mark.parametrize("address", ["10.0.0.31", "10.0.0.31:+1000"])
+def test_servers_that_use_the_port_of_the_client_are_copied(monkeypatch: pytest.MonkeyPatch, address: str) -> None:
+    line = f"server mail1 {address} check port 25"
+    text, left = result(monkeypatch, more=f"listen mail\n  mode tcp\n  bind *:25,*:587\n  {line}\n")
+    assert line in text
+    assert any(row.startswith("listen mail: it is copied as it is: ") for row in left)
+
+
+@pytest.mark.parametrize(
+    ("value", "expected"), [("0", "1d"), ("0s", "1d"), ("5000000us", "5s"), ("500us", "1ms"), ("2m", "2m")]
+)
+def test_timeouts_keep_their_meaning(monkeypatch: pytest.MonkeyPatch, value: str, expected: str) -> None:
+    """For haproxy, 0 means no limit."""
+    text, _ = result(monkeypatch, defaults=f"  timeout client {value}\n  timeout server {value}")
+    assert f"client_timeout: {expected} " in text
+    assert f"server_timeout: {expected} " in text
+
+
+@pytest.mark.parametrize("head", ["frontend api", "listen api"])
+def test_a_stick_table_stays_with_the_rule_that_tracks_clients(monkeypatch: pytest.MonkeyPatch, head: str) -> None:
+    table = "stick-table type ip size 100k expire 30s store http_req_rate(10s)"
+    last = "default_backend app" if head == "frontend api" else "server api1 10.0.0.22:80"
+    text, _ = result(monkeypatch, more=f"{head}\n bind *:81\n {table}\n http-request track-sc0 src\n {last}\n")
+    balancer = parse(text).load_balancers["edge"]
+    assert table in (balancer.config or balancer.frontends["api"].config or "")
+
+
+def test_default_server_lines_add_up(monkeypatch: pytest.MonkeyPatch) -> None:
+    defaults = "  default-server ssl verify none inter 9s"
+    text, _ = result(monkeypatch, defaults=defaults, app="  default-server inter 3s\n")
+    backend = parse(text).load_balancers["edge"].backends["app"]
+    assert (backend.servers["app1"].options, backend.check.interval) == ("ssl verify none", 3000)
+
+
+@pytest.mark.parametrize("bind", ["*:81", "127.0.0.1:81"])
+def test_conditions_use_the_new_name_of_a_backend(monkeypatch: pytest.MonkeyPatch, bind: str) -> None:
+    lines = " monitor-uri /up\n monitor fail if { nbsrv(api_servers) lt 1 }\n default_backend api_servers\n"
+    more = f"frontend api\n bind {bind}\n{lines}backend api_servers\n server api1 10.0.0.22:80\n"
+    assert "{ nbsrv(api-servers) lt 1 }" in result(monkeypatch, more=more)[0]

@@ -118,3 +118,8 @@ def test_upstreams_selected_by_a_map_are_copied(monkeypatch: pytest.MonkeyPatch)
     choice = "map $host $target { default shop; }\nupstream shop { server 10.0.0.22:80; }"
     text, _ = result(monkeypatch, site().replace("//app", "//$target"), http=choice)
     assert "upstream shop {" in text
+
+
+@pytest.mark.parametrize(("value", "expected"), [("1h30m", "5400s"), ("'1m 30'", "90s"), ("1w", "1d")])
+def test_timeouts_keep_their_meaning(monkeypatch: pytest.MonkeyPatch, value: str, expected: str) -> None:
+    assert f"server_timeout: {expected} " in result(monkeypatch, site(inner=f"proxy_read_timeout {value};"))[0]
