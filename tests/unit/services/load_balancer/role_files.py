@@ -41,6 +41,7 @@ def from_node(variables: dict[str, Any]) -> dict[str, Any]:
     """Return the variables that roles get at run time from a Debian 12 node and from the secrets."""
     addresses = [each["address"] for each in variables.get("keepalived_instances", ()) if "address" in each]
     return {
+        "inventory_hostname": "node",
         "ansible_facts": {"hostname": "node"},
         "__haproxy_packages_result": {"versions": {"haproxy": "2.6.12"}},
         "__haproxy_stats_digests": ["digest"],
