@@ -1,0 +1,13 @@
+"""The configuration of web servers that forward requests to an application."""
+
+import pytest
+
+from tests.unit.services.load_balancer.role_files import rendered
+
+
+@pytest.mark.parametrize("scheme", ["http", "https"])
+def test_apache_enables_tls_only_for_an_application_that_uses_it(scheme: str) -> None:
+    """Without these lines, apache starts and passes its health check, but answers requests with status 500."""
+    site = {"name": "app", "port": 80, "health_path": "/healthz", "upstream": f"{scheme}://127.0.0.1:8443"}
+    text = rendered("web", "apache/apache2.conf", {"web_node_name": "web1", "web_sites": [site]})
+    assert [line in text for line in ("LoadModule ssl_module", "SSLProxyEngine On")] == [scheme == "https"] * 2
