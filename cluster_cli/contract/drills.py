@@ -36,9 +36,11 @@ class DrillTarget:
         copies_data: Whether a node that has lost this data fetches a new copy without an operator, while at
             least two other nodes keep the data.
         relays_messages: Whether two nodes that cannot reach each other keep working through a third one.
+        waits_for_replica: Whether a primary acknowledges writes only after a replica has confirmed them.
         configuration: The configuration file, which a drill can corrupt; empty if there is none.
         certificate: The name of the certificate that clients verify; empty if there is none.
         job: The systemd unit of a job that a drill can start and kill, such as a backup; empty if there is none.
+        restores_rows: Whether the job backs up a database, so that a drill can restore deleted rows.
         key: The file with the key that the job needs; empty if there is none.
         repository: By node, the directory of the restic repository to which the job writes.
         bucket_key: The file with the access key of the bucket; empty unless all nodes write to a bucket.
@@ -56,9 +58,11 @@ class DrillTarget:
     data: str = ""
     copies_data: bool = False
     relays_messages: bool = False
+    waits_for_replica: bool = False
     configuration: str = ""
     certificate: str = ""
     job: str = ""
+    restores_rows: bool = False
     key: str = ""
     repository: Mapping[str, str] = field(default_factory=dict, hash=False)
     bucket_key: str = ""

@@ -33,7 +33,3 @@ def fill(request: Mapping[str, Any]) -> "IO[bytes]":
         except OSError:
             size //= 2
     return file
-
-
-def check_emptied(_request: Mapping[str, Any]) -> None:
-    """Do nothing: the kernel has deleted the file."""

@@ -1,6 +1,6 @@
-"""The fault "lost disk": a server starts without its data.
+"""The faults "lost disk" and "corrupted disk": a server starts without its data.
 
-An empty file system in memory is mounted over the data directory, so the data stays unchanged. When the fault
+A new file system in memory is mounted over the data directory, so the data stays unchanged. When the fault
 ends, the server starts with that data again, which is outdated by then.
 """
 
@@ -10,10 +10,11 @@ from typing import Any
 
 from cluster_node.base.commands import output, run
 from cluster_node.base.errors import RefusedError
-from cluster_node.drill import units
+from cluster_node.drill import files, units
 
 SOURCE = "cluster-drill"  # the name of the file system in the list of mounts
 SPARE_KB = 512 << 10  # space for new writes, and for the temporary files of a copy
+SMALL = 64 << 10  # bytes
 MEMORY, MOUNTS = "/proc/meminfo", "/proc/self/mountinfo"
 
 
@@ -30,11 +31,45 @@ def begin(request: Mapping[str, Any]) -> None:
         raise RefusedError(
             f"a copy of {path} needs {needed >> 10} MB of memory, but only {free >> 11} MB may be used"
         )
-    owner = os.stat(path)
-    options = f"size={needed}k,uid={owner.st_uid},gid={owner.st_gid},mode={owner.st_mode & 0o777:o}"
     units.halt(with_readers(request))
-    run("mount", "--types", "tmpfs", "--options", options, SOURCE, path)
+    hide(path, needed)
     units.start(request)
+
+
+def corrupt(request: Mapping[str, Any]) -> None:
+    """Like `begin`, but the server finds its own file names. Only small files, such as its state, are intact."""
+    path = request["path"]
+    units.halt(with_readers(request))
+    real = os.open(path, os.O_RDONLY | os.O_DIRECTORY)  # still leads to the real files after the mount
+    try:
+        hide(path, SPARE_KB)
+        corrupted_copy(f"/proc/self/fd/{real}", path)
+    finally:
+        os.close(real)
+    units.start(request)
+
+
+def hide(path: str, size: int) -> None:
+    """Mount an empty file system of `size` kilobytes over a directory."""
+    owner = os.stat(path)
+    options = f"size={size}k,uid={owner.st_uid},gid={owner.st_gid},mode={owner.st_mode & 0o777:o}"
+    run("mount", "--types", "tmpfs", "--options", options, SOURCE, path)
+
+
+def corrupted_copy(source: str, target: str) -> None:
+    """Copy the top level of a directory. Large files get random bytes and then a hole, so they need no memory."""
+    for entry in os.scandir(source):
+        copy = os.path.join(target, entry.name)
+        if entry.is_dir(follow_symlinks=False):
+            os.mkdir(copy)
+        elif entry.is_file(follow_symlinks=False):
+            size = entry.stat().st_size
+            with open(entry.path, "rb") as real, open(copy, "xb") as file:
+                file.write(real.read() if size <= SMALL else os.urandom(SMALL))
+                file.truncate(size)
+        else:
+            continue  # a link would lead the server to real files
+        files.copy_owner_and_mode(entry.path, copy)
 
 
 def end(request: Mapping[str, Any]) -> None:

@@ -8,9 +8,11 @@ reboot. `end` deletes this program and the request. If `end` fails, both are kep
 import json
 import os
 import shutil
+import subprocess
 import sys
 import time
 from collections.abc import Callable, Mapping
+from contextlib import ExitStack
 from dataclasses import dataclass
 from typing import Any
 
@@ -32,17 +34,37 @@ class Fault:
     end: Callable[[Request], object]
 
 
-FAULTS = {
+def begin_steps(request: Request) -> "list[object]":
+    """Inject the faults in request["steps"], one after the other."""
+    return [FAULTS[step["fault"]].begin({**request, **step}) for step in request["steps"]]
+
+
+def end_steps(request: Request) -> None:
+    """End the faults in request["steps"]. If one does not end, the others still do."""
+    with ExitStack() as stack:
+        for step in reversed(request["steps"]):
+            stack.callback(FAULTS[step["fault"]].end, {**request, **step})
+
+
+def nothing_to_undo(_request: Request) -> None:
+    """Do nothing. When a fault ends, systemd kills its processes, and the kernel frees their files."""
+
+
+FAULTS: "dict[str, Fault]" = {
+    "several": Fault(begin_steps, end_steps),
+    "wait": Fault(lambda request: time.sleep(request["pause"]), nothing_to_undo),
+    "command": Fault(lambda request: subprocess.Popen(request["words"]), nothing_to_undo),
     "freeze": Fault(units.signal("STOP"), units.resume),
     "kill": Fault(units.signal("KILL"), units.start),
     "interrupt": Fault(jobs.interrupt, units.start),
-    "wrong-file": Fault(jobs.run_with_wrong_file, jobs.run_with_real_file),
+    "job": Fault(jobs.run_changed, jobs.run_unchanged),
     "stop": Fault(units.stop, units.start),
     "cut": Fault(packets.cut, packets.remove_tables),
     "lose": Fault(packets.lose, packets.remove_tables),
     "delay": Fault(delay.begin, delay.end),
-    "fill": Fault(disk.fill, disk.check_emptied),
+    "fill": Fault(disk.fill, nothing_to_undo),
     "empty": Fault(empty_disk.begin, empty_disk.end),
+    "corrupt": Fault(empty_disk.corrupt, empty_disk.end),
     "replace": Fault(files.replace, files.put_back),
     "power": Fault(machine.cut_power, machine.stay_on),
     "clock": Fault(machine.shift_clock, machine.correct_clock),

@@ -1,10 +1,12 @@
 """The fault "wrong file content". Substitute files are mounted over the real ones, so those stay unchanged."""
 
 import os
+import re
 from collections.abc import Mapping
 from typing import Any
 
 from cluster_node.base.commands import output, run
+from cluster_node.base.errors import RefusedError
 
 FOLDER = "/run/cluster-drill/files"
 
@@ -14,13 +16,24 @@ def replace(request: Mapping[str, Any]) -> None:
 
     The request has the keys:
         files: The substitute content, by path.
+        edits: Instead of `files`, a regular expression and its replacement in the real content, by path.
         then: The command to run afterwards, as a list of arguments.
         readers: Other units that read the files. If they run, they are restarted now and when the fault ends.
     """
-    for number, (path, text) in enumerate(request["files"].items()):
+    texts = request.get("files") or {path: edited(path, *edit) for path, edit in request["edits"].items()}
+    for number, (path, text) in enumerate(texts.items()):
         run("mount", "--bind", substitute(path, text, str(number)), path)
     restart_readers(request)
     output(*request["then"], seconds=30)  # ignore a failure, because the service can reject the substitute
+
+
+def edited(path: str, pattern: str, replacement: str) -> str:
+    """Return the text of a file with all matches of a pattern replaced. Raises RefusedError if there are none."""
+    with open(path, encoding="utf-8") as file:
+        text, matches = re.subn(pattern, replacement, file.read())
+    if not matches:
+        raise RefusedError(f"{path} lacks the setting that the drill changes; run: cluster up")
+    return text
 
 
 def substitute(path: str, text: str, name: str) -> str:
@@ -50,7 +63,7 @@ def copy_owner_and_mode(source: str, target: str) -> None:
 
 def put_back(request: Mapping[str, Any]) -> None:
     """Unmount the substitute files, and restart the service. Raises RefusedError if an unmount fails."""
-    for path in filter(is_replaced, request["files"]):
+    for path in filter(is_replaced, request.get("files") or request["edits"]):
         run("umount", "--lazy", path)  # even if a program still reads it
         os.chmod(path, os.stat(path).st_mode)  # a new change time, so that the metrics read the file again
     output("systemctl", "reset-failed", *request["units"])

@@ -2,7 +2,7 @@
 
 import os
 import time
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
 from contextlib import suppress
 from typing import Any
 
@@ -23,30 +23,40 @@ def interrupt(request: Request) -> None:
     run("systemctl", "kill", "--signal=KILL", job)
 
 
-def run_with_wrong_file(request: Request) -> None:
-    """Start a job that sees request["text"] in the file request["path"]. All other programs see the real file.
+def run_changed(request: Request) -> None:
+    """Start a job with a change that no other program sees. Raises RefusedError if the job is already running.
 
-    If the path is a directory, the job sees an empty one, as if its file system were not mounted.
-    Raises RefusedError if the job is already running.
+    The request can have the keys:
+        path: A file or directory. The job sees an empty directory, as if its file system were not mounted.
+        text: What the job sees in the file.
+        edit: Instead of `text`, a regular expression and its replacement in the real content.
+        offline: If true, the job has no network.
     """
-    job, path = idle_job(request), request["path"]
+    job = idle_job(request)
+    settings = ["[Service]", *changed_settings(request)]
     drop_in = DROP_IN.format(job=job)
     os.makedirs(os.path.dirname(drop_in), exist_ok=True)
     with open(drop_in, "w", encoding="utf-8") as file:
-        file.write(f"[Service]\n{hiding_setting(path, request['text'])}\n")
+        file.writelines(f"{line}\n" for line in settings)
     run("systemctl", "daemon-reload")
     run("systemctl", "start", "--no-block", job)
 
 
-def hiding_setting(path: str, text: str) -> str:
-    """Return the setting of systemd.exec(5) that replaces a file with a text, or a directory with an empty one."""
+def changed_settings(request: Request) -> Iterator[str]:
+    """Yield the settings of systemd.exec(5) that make the change."""
+    if request.get("offline"):
+        yield "PrivateNetwork=yes"
+    if not (path := request.get("path")):
+        return
     if os.path.isdir(path):
-        return f"BindPaths={files.empty_substitute(path, 'job')}:{path}"
-    return f"BindReadOnlyPaths={files.substitute(path, text, 'job')}:{path}"
+        yield f"BindPaths={files.empty_substitute(path, 'job')}:{path}"
+    else:
+        text = files.edited(path, *request["edit"]) if "edit" in request else request["text"]
+        yield f"BindReadOnlyPaths={files.substitute(path, text, 'job')}:{path}"
 
 
-def run_with_real_file(request: Request) -> None:
-    """Start the job again, with the real file."""
+def run_unchanged(request: Request) -> None:
+    """Start the job again, without the change."""
     [job] = request["units"]
     drop_in = DROP_IN.format(job=job)
     if not os.path.exists(drop_in):  # the fault was refused, or has ended

@@ -10,6 +10,7 @@ from cluster_node.base.errors import RefusedError
 TABLE = "cluster_drill"
 BEFORE_ALL = -300  # priority of the chains: before connection tracking and the firewall
 HOOKS = {"input": "saddr", "output": "daddr"}  # maps each hook to the field with the peer's address
+PORTS = {"input": {"port": "dport", "peer_port": "sport"}, "output": {"port": "sport", "peer_port": "dport"}}
 ARP = """table arp {table} {{
  chain input {{
   type filter hook input priority 0;
@@ -39,10 +40,11 @@ def cut(request: Mapping[str, Any]) -> None:
         hooks: The directions to cut: `input`, `output` or both.
         from: If given, drop only packets exchanged with these addresses.
         port: If given, drop only packets of this local TCP port.
+        peer_port: If given, drop only packets of this TCP port of other machines.
         protocol: If given, drop only packets with this IP protocol number.
     """
     apply(request, "drop")
-    if not {"from", "port", "protocol"} & set(request) and family(request["own"]) == "ip":
+    if not {"from", "port", "peer_port", "protocol"} & set(request) and family(request["own"]) == "ip":
         run("nft", "-f", "-", stdin=ARP.format(table=TABLE, own=request["own"]))
         with suppress(RefusedError):  # Linux before 5.16 has no such hook
             known = {"table": TABLE, "own": request["own"], "links": ", ".join(links())}
@@ -67,7 +69,7 @@ def rules(request: Mapping[str, Any], verdict: str) -> list[str]:
         lines += [f" chain {hook} {{", f"  type filter hook {hook} priority {BEFORE_ALL};"]
         lines.append(f"  {'iif' if hook == 'input' else 'oif'} lo accept")
         lines += [f"  {login}" for login in logins(request, hook)]
-        port = f"tcp {'dport' if hook == 'input' else 'sport'} {request['port']} " if "port" in request else ""
+        port = "".join(f"tcp {field} {request[key]} " for key, field in PORTS[hook].items() if key in request)
         if "protocol" in request:
             lines.append(f"  meta l4proto {int(request['protocol'])} {verdict}")
         elif "from" in request:

@@ -75,7 +75,7 @@ def main() -> int:
     last: dict[str, Any] | None = None
     printed_at = 0.0
     while not select.select([sys.stdin], [], [], EVERY)[0]:
-        at, found = time.time(), state(request)
+        at, found = time.monotonic(), state(request)
         if found != last or at - printed_at > ALIVE_SECONDS:
             print(json.dumps([round(at, 3), found]), flush=True)
             last, printed_at = found, at

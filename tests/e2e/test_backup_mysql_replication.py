@@ -19,6 +19,8 @@ from .support.backup_replica import WORDS, check_refusal_without_binlogs, check_
 from .support.backup_shop import MysqlShop
 from .support.command import wait_for
 from .support.data_tier import only_in_drills
+from .support.drills import drill, end_and_lose_nothing, meet_the_objectives
+from .support.faults import injected
 from .test_backup_mysql import EMPTIED, MILLION, executed, top
 
 TOPOLOGY = """
@@ -62,6 +64,18 @@ def backups(lab: Stack) -> Backups:
 def shop(lab: Stack, tmp_path_factory: pytest.TempPathFactory) -> MysqlShop:
     primary = str(lab.status()["databases"]["main"]["primary"])
     return MysqlShop(lab, tmp_path_factory.mktemp("shop"), NODES, primary)
+
+
+def test_a_drill_restores_deleted_rows(backups: Backups) -> None:
+    wait_for("a full backup", lambda: backups.ids("full"), PATIENCE, every=1)
+    meet_the_objectives(drill(backups.stack, "backup/main/rows-deleted", "--force"))
+
+
+def test_a_drill_blocks_logins_until_the_replica_is_back(lab: Stack) -> None:
+    with injected(lab, "database/main/logins-blocked", lab.status()["databases"]["main"]["primary"]):
+        login = "timeout 3 mysql --no-defaults -e 'SELECT 1' >/dev/null; echo $?"
+        wait_for("a login to hang", lambda: "124\n" in [lab.on(node, login) for node in NODES], 20, every=0.5)
+    end_and_lose_nothing(lab, "database/main/logins-blocked")
 
 
 def test_a_primary_is_restored_and_the_restore_undone(shop: MysqlShop, backups: Backups) -> None:

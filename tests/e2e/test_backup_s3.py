@@ -174,9 +174,25 @@ def test_backups_are_stored_in_the_bucket(shop: Shop, site: Site) -> None:
     backups.stack.settle(PATIENCE)
 
 
-def test_the_drills_of_a_bucket_pass(lab: Stack) -> None:
+@pytest.mark.parametrize(
+    ("fault", "error"),
+    [
+        ("key-wrong", "access key"),
+        ("untrusted", "its certificate is not trusted"),
+        ("unreachable", "it does not answer"),
+        ("missing", "there is no bucket cluster-drill-missing"),
+        ("empty", "where there was one: was it removed?"),
+    ],
+)
+def test_the_drills_of_a_bucket_pass(lab: Stack, fault: str, error: str) -> None:
     """Each drill takes about a minute."""
-    meet_the_objectives(drill(lab, "backup/main/bucket-key-wrong", "backup/main/bucket-untrusted"))
+    since = int(time.time())
+    meet_the_objectives(drill(lab, f"backup/main/bucket-{fault}"))
+    assert error in lab.on("bak1", f"journalctl -o cat --since @{since} -u cluster-backup@incremental:main")
+
+
+def test_a_drill_restores_deleted_rows_from_the_bucket(lab: Stack) -> None:
+    meet_the_objectives(drill(lab, "backup/main/rows-deleted", "--force"))
 
 
 @pytest.mark.parametrize("what", FAULTS)

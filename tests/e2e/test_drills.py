@@ -45,6 +45,12 @@ FORCED = (
     "logs/receivers/certificate-expired",
     "logs/sender/certificate-expired",
 )
+SURVIVED = (  # with --force
+    "database/main/data-lost",
+    "database/main/data-corrupted",
+    "backup/main/rows-deleted",
+    "logs/sender/log-flood",
+)
 
 
 @pytest.fixture(scope="module")
@@ -64,8 +70,28 @@ def test_a_fault_that_interrupts_clients_ends_and_loses_no_write(shop: Stack, na
     end_and_lose_nothing(shop, name, *(["cache sessions: "] if name.endswith("all-nodes-killed") else []))
 
 
-def test_a_node_without_its_data_gets_a_copy(shop: Stack) -> None:
-    meet_the_objectives(drill(shop, "database/main/data-lost", "--force"))
+@pytest.mark.parametrize("name", SURVIVED)
+def test_a_fault_that_harms_data_meets_the_objectives(shop: Stack, name: str) -> None:
+    meet_the_objectives(drill(shop, name, "--force"))
+
+
+@pytest.mark.parametrize(
+    ("fault", "fewest", "most"),
+    [("queue-full", 100, 400), ("stopped-with-backlog", 0, 10), ("receivers-untrusted", 0, 400)],
+)
+def test_a_sender_loses_only_the_documented_records(shop: Stack, fault: str, fewest: int, most: int) -> None:
+    """The client writes 300 records during the fault."""
+    row = end_and_lose_nothing(shop, f"logs/sender/{fault}", "records of ")
+    [lost] = [each["lost"] for each in row["clients"] if each["name"].startswith("records of ")]
+    assert fewest <= lost <= most
+
+
+def test_a_drill_keeps_the_restored_copy_of_a_user(shop: Stack) -> None:
+    assert cluster("restore", "main", "--to", "scratch", "-C", shop.folder, timeout=600).code == 0
+    [row] = drill(shop, "backup/main/rows-deleted", "--force").json["drills"]
+    assert "cluster restore main --discard" in row["impossible"]
+    assert shop.on("bak1", "systemctl is-active cluster-backup-scratch@main").strip() == "active"
+    assert cluster("restore", "main", "--discard", "-C", shop.folder).code == 0
 
 
 def test_clients_can_run_on_a_node(shop: Stack) -> None:
@@ -98,3 +124,4 @@ def test_bench_follows_the_weights_and_hardly_any_request_fails(shop: Stack, tar
 def test_drills_leave_nothing_behind(shop: Stack) -> None:
     assert not any(remains(shop, node, FAULT) for node in shop.workspace.topology.nodes)
     assert shop.on("db1", ROWS) == ""
+    assert shop.on("bak1", "ls /var/lib/cluster-backup/scratch | grep look; true") == ""

@@ -60,6 +60,10 @@ def test_each_drill_meets_the_objectives(shop: Stack, target: str) -> None:
     meet_the_objectives(drill(shop, target))
 
 
+def test_another_node_takes_over_from_one_with_corrupted_data(shop: Stack) -> None:
+    meet_the_objectives(drill(shop, "database/main/data-corrupted", "--force"))
+
+
 def test_the_chosen_replica_gets_the_fault(shop: Stack) -> None:
     replica = min(cluster("status", "-C", shop.folder, "-o", "json").json["databases"]["main"]["replicas"])
     done = drill(shop, "database/main/node-killed", "--node", replica)

@@ -37,7 +37,8 @@ def shop(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Stack]:
 
 
 @pytest.mark.parametrize(
-    "fault", ["node-killed", "all-nodes-killed", "node-cut-off", "process-killed", "process-frozen"]
+    "fault",
+    ["node-killed", "all-nodes-killed", "node-cut-off", "process-killed", "process-frozen", "data-corrupted"],
 )
 def test_the_primary_returns_and_loses_no_write(shop: Stack, fault: str) -> None:
     end_and_lose_nothing(shop, f"database/main/{fault}")

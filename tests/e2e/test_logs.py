@@ -1,15 +1,17 @@
 """Log collection: every line reaches every receiver, also after failures of receivers, senders and disks."""
 
 import json
+import random
 import re
 import threading
 import time
+from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
 from .conftest import Stack
 from .support.command import cluster, start, wait_for
-from .support.data_tier import DRILL, only_in_drills
+from .support.data_tier import DRILL, SEED, only_in_drills
 from .support.faults import injected
 
 AWAY = 60 if DRILL else 20  # seconds for which a receiver is stopped
@@ -63,8 +65,13 @@ def all_arrive(lab: Stack, receiver: str, mark: str, many: int, but: int = 0) ->
 
 
 def kill_sender(lab: Stack) -> None:
-    with injected(lab, "logs/sender/process-killed", "web1"):
-        pass
+    kill(lab, "sender", "web1")
+
+
+def kill(lab: Stack, service: str, node: str, seconds: float = 0.0) -> None:
+    """Kill a sender or a receiver. systemd restarts it; if it has not after `seconds`, the test does."""
+    with injected(lab, f"logs/{service}/process-killed", node):
+        time.sleep(seconds)
 
 
 def test_no_line_is_lost_while_receivers_and_senders_fail(lab: Stack) -> None:
@@ -88,7 +95,7 @@ def test_no_line_is_lost_while_receivers_and_senders_fail(lab: Stack) -> None:
 
     with injected(lab, "logs/receivers/process-stopped", "lb1"):
         stopped = time.monotonic()
-        lab.on("lb2", "pkill -KILL -x -u cluster-log-receiver rsyslogd")
+        lab.on("lb2", "pkill -KILL -x -u cluster-log-receiver rsyslogd")  # only the child of the unit's program
         wait_for(
             "`cluster logs` to get the lines from lb2 while lb1's receiver is stopped",
             the_other_one_gives_them,
@@ -119,28 +126,29 @@ def all_queues_are_connected(lab: Stack, mark: str) -> None:
     )
 
 
-KILLED = """for number in $(seq {0}); do {1}; sleep 2.$((RANDOM % 10)); done"""
 KILLS = 24
-COMES_AND_GOES = """for number in {1..9}; do
-    systemctl stop cluster-log-receiver; sleep 4; systemctl start cluster-log-receiver; sleep 3
-done"""
+
+
+def kill_repeatedly(lab: Stack, service: str, node: str) -> None:
+    """Kill a sender or a receiver KILLS times, at varying intervals."""
+    chance = random.Random(SEED)
+    for _ in range(KILLS):
+        kill(lab, service, node, chance.uniform(2, 3))
 
 
 @only_in_drills
 @pytest.mark.parametrize(
-    ("node", "kill", "a_kill"),
-    [
-        ("web1", "systemctl kill --signal=KILL cluster-log-sender", 0),
-        # lines in transit are sent again, except in rare cases (1 of 14,000 in 24 kills)
-        ("lb2", "pkill -KILL -x -u cluster-log-receiver rsyslogd", 1),
-    ],
-    ids=["sender", "receiver"],
+    ("service", "node", "a_kill"),
+    # A killed receiver gets the lines in transit again, except in rare cases (1 of 14,000 in 24 kills).
+    [("sender", "web1", 0), ("receivers", "lb2", 1)],
 )
-def test_repeated_kills_lose_at_most_the_lines_in_transit(lab: Stack, node: str, kill: str, a_kill: int) -> None:
+def test_repeated_kills_lose_at_most_the_lines_in_transit(
+    lab: Stack, service: str, node: str, a_kill: int
+) -> None:
     """A sender or a receiver is killed repeatedly. `a_kill` is the number of lines that each kill may lose."""
     mark, many = f"mark{time.time_ns()}", LINES_PER_SECOND * 3 * KILLS
     stream(lab, mark, many)
-    lab.on(node, f"bash -c '{KILLED.format(KILLS, kill)}'", 4 * KILLS)
+    kill_repeatedly(lab, service, node)
     wait_for("web1 to finish logging its lines", lambda: not streaming(lab), 60, every=0.5)
     for receiver in ("lb1", "lb2"):
         lost = all_arrive(lab, receiver, mark, many, but=a_kill * KILLS if receiver == node else 0)
@@ -152,10 +160,13 @@ def test_repeated_kills_of_a_sender_lose_no_line_while_a_receiver_restarts(lab: 
     """Queued lines survive a kill, and so do lines that were sent but not yet acknowledged."""
     mark, many = f"mark{time.time_ns()}", LINES_PER_SECOND * 3 * KILLS
     stream(lab, mark, many)
-    lab.on("lb1", f"systemd-run --quiet --collect --unit comes-and-goes bash -c '{COMES_AND_GOES}'")
-    lab.on(
-        "web1", f"bash -c '{KILLED.format(KILLS, 'systemctl kill --signal=KILL cluster-log-sender')}'", 4 * KILLS
-    )
+    with ThreadPoolExecutor(1) as pool:
+        kills = pool.submit(kill_repeatedly, lab, "sender", "web1")
+        while not kills.done():
+            with injected(lab, "logs/receivers/process-stopped", "lb1"):
+                time.sleep(4)
+            time.sleep(3)
+        kills.result()
     wait_for("web1 to finish logging its lines", lambda: not streaming(lab), 60, every=0.5)
     for receiver in ("lb1", "lb2"):
         all_arrive(lab, receiver, mark, many)

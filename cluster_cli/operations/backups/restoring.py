@@ -113,15 +113,15 @@ def restore(workspace: Workspace, request: RestoreRequest) -> RestoreResult:
 
 
 def restore_to_scratch(
-    run: Run, host: Host, database: str, restore_point: NodeRequest, *, serve: bool = True
+    run: Run, host: Host, database: str, restore_point: NodeRequest, *, serve: bool = True, stage: str = "restore"
 ) -> dict[str, Any]:
     """Restore a database to a scratch directory on a backup node, and return the node's answer.
 
-    With `serve`, a database server is started on the restored data.
+    With `serve`, a database server is started on the restored data. Progress is reported as steps of `stage`.
     """
 
     def tell(node: str, text: str) -> None:
-        run.emit(Step("restore", text, node))
+        run.emit(Step(stage, text, node))
 
     ssh_run(host, f"systemctl stop cluster-backup-scratch@{database}")
     row = run_request(host, "restore", database, restore_point, tell)

@@ -5,8 +5,8 @@ from concurrent.futures import ThreadPoolExecutor
 from types import TracebackType
 from typing import Any
 
-from cluster_cli.operations.drills import node_fault
-from cluster_cli.operations.drills.faults import NO_POWER, Victim
+from cluster_cli.operations.drills import deleted_rows, node_fault
+from cluster_cli.operations.drills.fault import NO_POWER, ROWS_DELETED, Victim
 from cluster_cli.operations.drills.guard import Guard
 from cluster_cli.operations.drills.undo import Leftover
 from cluster_cli.runs.run import Run
@@ -30,6 +30,8 @@ class Breakage:
 
     def add(self, victim: Victim, request: Mapping[str, Any], seconds: float) -> float:
         """Inject a fault on a node, and return the Unix time at which it began."""
+        if request["fault"] == ROWS_DELETED:
+            return deleted_rows.delete(victim)
         node = victim.host.name
         without_power, is_lab = request["fault"] == NO_POWER, victim.workspace.topology.is_lab
         if is_lab or not without_power:  # a real machine boots again by itself, so there is nothing to undo

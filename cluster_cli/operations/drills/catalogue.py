@@ -7,7 +7,8 @@ from typing import Any
 
 from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.contract.drills import DrillTarget
-from cluster_cli.operations.drills.faults import FAULTS, Fault
+from cluster_cli.operations.drills.fault import Fault
+from cluster_cli.operations.drills.faults import FAULTS
 from cluster_cli.services import SERVICES
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.problems import did_you_mean
@@ -21,12 +22,14 @@ class Drill:
         impossible: The reason why the fault cannot be injected in this cluster, or "" if it can.
         needs_force: The reason why the drill runs only with --force, or "" if it can always run. Such a fault
             either interrupts clients for as long as it lasts, or harms data.
+        survivable: Whether clients must be served during the fault. This can be true although it needs --force.
     """
 
     target: DrillTarget
     fault: Fault
     impossible: str = ""
     needs_force: str = ""
+    survivable: bool = True
 
     @property
     def name(self) -> str:
@@ -51,16 +54,14 @@ def _drills(topology: Topology) -> Iterator[Drill]:
             fits = fault.nodes <= len(target.nodes) and (fault.hits_process or not target.only_process)
             if fits and fault.applies(target):
                 impossible = fault.not_in_lab if topology.is_lab else ""
-                yield Drill(target, fault, impossible, needs_force(target, fault, targets))
+                outage = outage_reason(target, fault, targets)
+                survivable = not outage and (fault.clients_continue or not fault.needs_force)
+                yield Drill(target, fault, impossible, fault.needs_force or outage, survivable)
 
 
-def needs_force(target: DrillTarget, fault: Fault, targets: Sequence[DrillTarget]) -> str:
-    """Return why a drill needs --force, or "" if it does not.
-
-    A drill needs --force if its fault is harmful in itself, or if a service on the affected nodes would not
-    survive the fault.
-    """
-    if reason := fault.needs_force or too_many(target, fault.nodes) or target.not_survived.get(fault.name, ""):
+def outage_reason(target: DrillTarget, fault: Fault, targets: Sequence[DrillTarget]) -> str:
+    """Return why a service on the affected nodes would not survive a fault, or "" if all of them would."""
+    if reason := too_many(target, fault.nodes) or target.not_survived.get(fault.name, ""):
         return reason
     for other in () if fault.only_this_service else targets:
         common = len(set(other.nodes) & set(target.nodes))

@@ -10,7 +10,7 @@ from cluster_cli.contract.host import Host
 from cluster_cli.nodes import ssh
 from cluster_cli.operations.drills.breakage import Breakage
 from cluster_cli.operations.drills.catalogue import Drill
-from cluster_cli.operations.drills.faults import Victim
+from cluster_cli.operations.drills.fault import Victim
 from cluster_cli.operations.drills.guard import Guard
 from cluster_cli.operations.drills.node_fault import ImpossibleError
 from cluster_cli.operations.status.gather import gather

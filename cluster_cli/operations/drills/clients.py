@@ -142,9 +142,10 @@ class Clients:
         """Return the clients with a successful request after a moment."""
         return {result.client for result in self.results[:] if result.kind == OK and result.at > moment}
 
-    def acknowledged(self, client: str) -> set[int]:
-        """Return the numbers of a client's successful writes."""
-        return {result.number for result in self.results[:] if result.client == client and result.kind == OK}
+    def acknowledged(self, client: str, since: float = 0.0) -> set[int]:
+        """Return the numbers of a client's successful writes after a Unix time."""
+        own = (result for result in self.results[:] if result.client == client and result.at > since)
+        return {result.number for result in own if result.kind == OK}
 
     def kept(self, client: str) -> set[int]:
         """Return the IDs of the acknowledged writes that the client could still read when it finished."""

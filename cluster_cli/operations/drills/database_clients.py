@@ -10,7 +10,7 @@ from cluster_cli.base.keys import mysql_password
 from cluster_cli.databases.active_site import active_site
 from cluster_cli.databases.live import Live
 from cluster_cli.databases.shell import writer
-from cluster_cli.operations.drills.clients import Clients, ClientSettings
+from cluster_cli.operations.drills.clients import ClientSettings
 from cluster_cli.operations.drills.guard import Guard
 from cluster_cli.operations.drills.undo import ACCOUNT, REMOVE, SCHEMA, remove_rows_later
 from cluster_cli.operations.drills.web_clients import root_certificate
@@ -21,11 +21,13 @@ from cluster_cli.topology.site_pairs import pair_of
 from cluster_node.drill.rows import TABLE
 
 CATCH_UP_SECONDS = 60.0  # for replicas to receive all rows
+PROBES = "probes"  # the table for the writes that show whether a node accepts writes
 PREFIX = "database "  # the start of a client's name
 CREATE = (
     f"{REMOVE} CREATE DATABASE {SCHEMA}; CREATE USER '{ACCOUNT}'@'%' IDENTIFIED BY '{{password}}'; "
     f"GRANT ALL ON {SCHEMA}.* TO '{ACCOUNT}'@'%'; CREATE TABLE {SCHEMA}.{TABLE} (id BIGINT PRIMARY KEY, "
-    "writer INT NOT NULL, sequence INT NOT NULL, payload VARCHAR(200) NOT NULL) ENGINE = InnoDB;"
+    "writer INT NOT NULL, sequence INT NOT NULL, payload VARCHAR(200) NOT NULL) ENGINE = InnoDB; "
+    f"CREATE TABLE {SCHEMA}.{PROBES} (id INT PRIMARY KEY, moment DATETIME(6)) ENGINE = InnoDB;"
 )
 
 
@@ -66,13 +68,13 @@ def database_clients(
             guard.undo(f"rows of {name}", leftover)
 
 
-def rows_on_nodes(workspace: Workspace, client: str, clients: Clients) -> dict[str, set[int] | None]:
-    """Return the ids of the test rows by node, at both sites if there are two. Wait for replicas to catch up.
+def rows_on_nodes(workspace: Workspace, client: str, wanted: set[int]) -> dict[str, set[int] | None]:
+    """Return the ids of the test rows by node, at both sites if there are two.
 
-    The value is None for a node whose rows cannot be read.
+    Replicas get time to receive the `wanted` rows. The value is None for a node whose rows cannot be read.
     """
     name, topology = client.removeprefix(PREFIX), workspace.topology
-    pair, wanted = pair_of(topology, name), clients.acknowledged(client)
+    pair = pair_of(topology, name)
     sites = [Live(site, topology.databases[site], workspace) for site in (pair.sites if pair else (name,))]
     rows: dict[str, set[int] | None] = {}
     for _ in attempts(CATCH_UP_SECONDS):

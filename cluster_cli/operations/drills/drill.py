@@ -6,11 +6,13 @@ from collections.abc import Mapping
 from cluster_cli.base.attempts import attempts
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.base.events import Step
+from cluster_cli.operations.drills import deleted_rows
 from cluster_cli.operations.drills.cache_clients import cache_clients
 from cluster_cli.operations.drills.catalogue import Drill
 from cluster_cli.operations.drills.cause import Settings, cause
 from cluster_cli.operations.drills.clients import Clients
-from cluster_cli.operations.drills.database_clients import database_clients, rows_on_nodes
+from cluster_cli.operations.drills.database_clients import PREFIX, database_clients, rows_on_nodes
+from cluster_cli.operations.drills.fault import ROWS_DELETED
 from cluster_cli.operations.drills.guard import Guard, sentence
 from cluster_cli.operations.drills.job import job_problems, unnoticed_fault
 from cluster_cli.operations.drills.judge import Observed, failed_checks, judged
@@ -20,8 +22,10 @@ from cluster_cli.operations.drills.recoveries import recover_databases
 from cluster_cli.operations.drills.result import Drilled, utc
 from cluster_cli.operations.drills.watch import Watch, changes
 from cluster_cli.operations.drills.web_clients import web_clients
+from cluster_cli.operations.drills.writers import all_writers
 from cluster_cli.operations.status.gather import gather
 from cluster_cli.runs.run import Run
+from cluster_cli.topology.site_pairs import first_site
 
 BEFORE_SECONDS = 1.0  # how long the clients run before the fault
 # How long the cluster may take to become healthy again by itself. A real machine that lost power needs minutes to
@@ -63,12 +67,13 @@ def not_caused(run: Run, drill: Drill, guard: Guard, error: FaultError, *, is_la
 
 def observe(run: Run, drill: Drill, guard: Guard, settings: Settings) -> Observed:
     """Inject the fault while clients work, and wait until the cluster is healthy again."""
-    workspace = run.workspace
+    workspace, deletes = run.workspace, drill.fault.name == ROWS_DELETED
     with database_clients(workspace, guard) as databases:
         caches = list(cache_clients(workspace))
         request = {"web": list(web_clients(workspace)), "database": databases, "cache": caches}
         with (
             Watch(workspace) as watch,
+            all_writers(workspace) as writers,
             Clients(request, settings.clients_on) as clients,
             log_clients(workspace, drill.target) as records,
         ):
@@ -83,14 +88,22 @@ def observe(run: Run, drill: Drill, guard: Guard, settings: Settings) -> Observe
         rows = records_on_receivers(workspace, records)
         clients.include(records)
         for name in (each["name"] for each in databases):
-            found = rows_on_nodes(workspace, name, clients)
+            found = rows_on_nodes(workspace, name, clients.acknowledged(name, since=ended if deletes else 0))
             rows[name] = [numbers for numbers in found.values() if numbers is not None]
             if unread := ", ".join(node for node, numbers in found.items() if numbers is None):
                 failed.append(f"{name}: the test rows on {unread} cannot be read, so writes may be lost")
         rows |= {each["name"]: [clients.kept(each["name"])] for each in caches}
+    failures = [problem for each in writers for problem in each.problems()]
+    if deletes:
+        client = PREFIX + first_site(workspace.topology, deleted_rows.database_of(drill.target))
+        try:
+            restored = deleted_rows.restored(run, drill, guard, host, began)
+            rows[client] = [numbers | restored for numbers in rows[client]]
+        except ClusterError as error:
+            failures.append(sentence(error))
     problems += [*failed, *guard.new_failures()]
     seen = list(changes(watch.samples, began))
-    return Observed(nodes, began, ended, healthy, problems, clients, unmeasured, rows, seen)
+    return Observed(nodes, began, ended, healthy, problems, clients, unmeasured, rows, seen, failures)
 
 
 def idle_clients(clients: Clients) -> Mapping[str, str]:

@@ -31,6 +31,7 @@ class Observed:
         unmeasured: The clients that did not work even before the fault, each with its error.
         rows: By client, the IDs of the writes that each node has.
         changes: The state changes of the nodes, as (time, node, description).
+        failures: Other reasons why the drill fails, although the cluster may be healthy.
     """
 
     nodes: Sequence[str]
@@ -42,6 +43,7 @@ class Observed:
     unmeasured: Mapping[str, str]
     rows: Mapping[str, Sequence[set[int]]]
     changes: Sequence[tuple[float, str, str]]
+    failures: Sequence[str] = ()
 
 
 def judged(run: Run, drill: Drill, seen: Observed, *, whole: bool = True) -> Drilled:
@@ -56,6 +58,7 @@ def judged(run: Run, drill: Drill, seen: Observed, *, whole: bool = True) -> Dri
     healthy = None if seen.problems else round(seen.healthy - began, 2)
     checks = failed_checks(run, () if whole else seen.nodes)
     missed = [*violations(topology.slo, found), *missing_takeover(drill, seen, found), *missing_copy(drill, seen)]
+    missed += seen.failures
     if alerts.unchecked:
         run.emit(Step(drill.name, alerts.unchecked, keep=True))
     return Drilled(
@@ -76,10 +79,10 @@ def judged(run: Run, drill: Drill, seen: Observed, *, whole: bool = True) -> Dri
 def missing_takeover(drill: Drill, seen: Observed, clients: Iterable[Measured]) -> Iterator[str]:
     """Yield a reason for each client that got no answer during the second half of the fault.
 
-    Such an outage may meet the objective only because the fault was short. Drills that need --force expect one.
+    Such an outage may meet the objective only because the fault was short. Some drills expect one.
     """
     seconds = seen.ended - seen.began
-    for client in () if drill.needs_force else clients:
+    for client in clients if drill.survivable else ():
         if any(first < seconds / 2 and last >= seconds for first, last in client.outages):
             yield f"{client.name}: no other node took over within the {seconds:.0f} s of the fault"
 

@@ -36,12 +36,17 @@ def records_on_receivers(workspace: Workspace, clients: Clients) -> dict[str, li
 
 
 def arrived(receivers: Sequence[Host], mark: str, clients: Clients) -> list[set[int]]:
-    """Return, for each receiver, the numbers of its records that contain `mark`."""
+    """Return, for each receiver, the numbers of its records that contain `mark`.
+
+    Records arrive in order. So if the last one is there and no more arrive, the missing ones are lost.
+    """
     wanted, rows = {result.number for result in clients.results}, list[set[int]]()
     search = f"grep -rhos '{mark} [0-9][0-9]*' {STORE}/logs; true"
     for _ in attempts(ARRIVE_SECONDS, every=2):
         answers = ssh.on_all(receivers, lambda host: ssh.run(host, search))
+        before = rows
         rows = [{int(line.split()[1]) for line in answer.out.splitlines()} for answer in answers.values()]
-        if all(wanted <= numbers for numbers in rows):
+        needed = {max(wanted)} if wanted and rows == before else wanted
+        if all(needed <= numbers for numbers in rows):
             break
     return rows

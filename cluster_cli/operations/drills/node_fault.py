@@ -10,7 +10,7 @@ from cluster_cli.base.node_programs import UNPACK, files_of
 from cluster_cli.contract.host import Host
 from cluster_cli.lab.workspace_lab import lab_of
 from cluster_cli.nodes import ssh
-from cluster_cli.operations.drills.faults import NO_POWER, Victim
+from cluster_cli.operations.drills.fault import NO_POWER, Victim
 from cluster_node.drill.fault import REFUSED
 
 

@@ -15,10 +15,10 @@ from cluster_node.drill.fault import FOLDER, REQUEST
 Leftover = Mapping[str, str]
 SCHEMA = ACCOUNT = "cluster_drill"
 REMOVE = f"DROP USER IF EXISTS {ACCOUNT}; DROP DATABASE IF EXISTS {SCHEMA};"
-# A timer on the database nodes removes the drill's schema and user if the control machine fails. Only the node
-# that accepts writes runs the statements, because on a replica they would create errant GTIDs.
+# A timer on the database nodes removes the drill's schema and user if the control machine fails.
 TIMER, LATER_SECONDS = "cluster-drill-rows", 900  # longer than a drill
-LATER = """[ "$({client} -e 'SELECT @@global.read_only')" != 0 ] || {client} -e '{remove}'"""
+# Runs statements only on a node that accepts writes, because on a replica they would create errant GTIDs.
+ON_WRITER = """[ "$({client} -e 'SELECT @@global.read_only')" != 0 ] || {client} -e '{sql}'"""
 END_SECONDS = 60
 STOP = "systemctl stop cluster-drill"
 # Ending a fault deletes its request file. If the file still exists, the last attempt failed, so try again. If the
@@ -54,12 +54,29 @@ def remove_rows(workspace: Workspace, leftover: Leftover) -> None:
 
 def remove_rows_later(live: Live) -> None:
     """Start a timer on the database's nodes that removes the test schema and user. `remove_rows` cancels it."""
-    command = LATER.format(client=CLIENTS[live.database.engine], remove=REMOVE)
+    command = ON_WRITER.format(client=CLIENTS[live.database.engine], sql=REMOVE)
     unit = f"systemd-run --quiet --collect --unit={TIMER} --on-active={LATER_SECONDS} sh -c {ssh.quoted(command)}"
     live.on_all(live.nodes, lambda node: live.run(node, f"systemctl stop {TIMER}.timer; {unit}"))
 
 
-UNDO: Mapping[str, Callable[[Workspace, Leftover], None]] = {"start": start, "end": end, "rows": remove_rows}
+def remove_copy(workspace: Workspace, leftover: Leftover) -> None:
+    """Stop the restore of a drill on a backup node, and delete the restored copy."""
+    host, name = workspace.host(leftover["node"]), leftover["database"]
+    units = f"cluster-backup@restore:{name} cluster-backup-scratch@{name}"
+    command = (
+        f"systemctl stop {units}; systemctl reset-failed {units}; systemctl start cluster-backup@discard:{name}"
+    )
+    if (answer := ssh.run(host, command, timeout=END_SECONDS)).rc:
+        what, hint = f"the restored copy of {name} was not deleted", f"cluster restore {name} --discard"
+        raise ClusterError(what, where=host.name, why=answer.err.strip().split("\n")[-1], hint=hint)
+
+
+UNDO: Mapping[str, Callable[[Workspace, Leftover], None]] = {
+    "start": start,
+    "end": end,
+    "rows": remove_rows,
+    "copy": remove_copy,
+}
 
 
 def undo(workspace: Workspace, leftover: Leftover) -> None:

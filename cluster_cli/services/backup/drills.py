@@ -28,6 +28,7 @@ def drills(topology: Topology) -> Iterator[DrillTarget]:
             only_process=bool(databases) and name not in databases,  # node faults are listed under the databases
             clients_wait=True,
             job=f"cluster-backup@{job}:{name}.service",
+            restores_rows=name in databases,
             key=KEY,
             repository={node: store.path for node, store in stores.items() if store.s3 is None},
             bucket_key=BUCKET_KEY if all(store.s3 for store in stores.values()) else "",

@@ -28,6 +28,7 @@ def drills(topology: Topology) -> Iterator[DrillTarget]:
             data=DATA,
             copies_data=database.mode == "galera" and len(groups[0].nodes) >= MAJORITY,
             relays_messages=database.mode == "galera" and len(database.voters) >= MAJORITY,
+            waits_for_replica=database.mode == "replication",
             configuration=FILES[database.engine],
             certificate=certificate_name(name),
         )

@@ -14,6 +14,7 @@ from typing import Any
 
 from ..conftest import Stack
 from .command import Done, cluster, kill_in, wait_for
+from .faults import injected
 
 # The CPU quota period in microseconds, the cores left for clients, and a number of cores that acts as "no limit".
 PERIOD, SPARE_CORES, MANY = 100_000, 0.4, 64
@@ -34,10 +35,9 @@ with open(sys.argv[1], "r+b") as file:
     file.seek(1000)
     file.write(bytes([byte[0] ^ 1]))
 """
-FILL = """cp -a {0} {0}.big && mount -t tmpfs -o size=2g none {0} && cp -a {0}.big/. {0}/ && rm -rf {0}.big
-chown mysql: {0} && chmod 700 {0} && mount -o remount,size=$(( $(du -sm {0} | cut -f1) + 3 ))m {0}
-dd if=/dev/urandom of={0}/filler bs=64k status=none || true"""
-EMPTY = "rm {0}/filler && mount -o remount,size=2g {0}"
+SMALL_DISK = """cp -a {0} {0}.big && mount -t tmpfs -o size=2g none {0} && cp -a {0}.big/. {0}/ && rm -rf {0}.big
+chown mysql: {0} && chmod 700 {0} && mount -o remount,size=$(( $(du -sm {0} | cut -f1) + 32 ))m {0}"""
+LARGE_DISK = "mount -o remount,size=2g {0}"
 DIGESTS = "sha256sum /srv/site/deep/page; tar -C / --sort=name --numeric-owner -c srv/site | sha256sum"
 SITE = f"""mkdir -p /srv/site/deep && head -c 300000 /dev/urandom > /srv/site/deep/page
 chown mysql /srv/site/deep/page && chmod 604 /srv/site/deep/page && ln -sf deep/page /srv/site/link && {DIGESTS}"""
@@ -151,11 +151,12 @@ class Backups:
     def small(self) -> Iterator[None]:
         """Fill the disk of the repository for the duration of the block."""
         with self.quiet():
-            self.stack.on(self.node, FILL.format(self.store), 120)
+            self.stack.on(self.node, SMALL_DISK.format(self.store), 120)
         try:
-            yield
+            with injected(self.stack, "backup/main/disk-full", self.node):
+                yield
         finally:
-            self.stack.on(self.node, EMPTY.format(self.store))
+            self.stack.on(self.node, LARGE_DISK.format(self.store))
 
     @contextmanager
     def away(self) -> Iterator[None]:

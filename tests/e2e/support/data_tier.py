@@ -3,7 +3,7 @@
 import itertools
 import os
 import time
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack, closing, contextmanager
 from dataclasses import dataclass
@@ -12,20 +12,22 @@ from pathlib import Path
 import pymysql
 import pytest
 
+from cluster_cli.contract.host import Host
+from cluster_cli.databases.live import Live
 from cluster_cli.operations.drills.undo import STOP
+from cluster_cli.operations.drills.writers import Writers
 from cluster_node.drill.ledger import Ledger, Row, Verdict, connect, prepare, trusting, verdict
 
 from ..conftest import Stack
 from .batch import Batch
 from .command import Done, cluster, wait_for
 from .peek import Peek
-from .sampler import TABLE as SAMPLED
-from .sampler import Sampler
 
 SEED = int(os.environ.get("CLUSTER_SEED", "1"))
 DRILL = os.environ.get("CLUSTER_DRILL") == "1"  # set by `make drill`: all faults, and ten kills
 WRITERS = 16
 SETTLE_SECONDS = 180
+SAMPLED = "shop.sampler"  # the table for the writes that show whether a node accepts writes
 TABLES = itertools.count(int(time.time()))  # every fault uses a new table, even in a reused lab
 TABLE: list[tuple[str, ...]] = []  # (mode, fault, acknowledged, longest gap, verdict) of all faults of a session
 
@@ -130,6 +132,7 @@ class Database:
         workspace = self.stack.workspace  # load it only once, because that takes a second of processor time
         self.peek = Peek(self.stack.lab)
         self.addresses = {node: workspace.inventory.host(node).address for node in self.nodes}
+        self.live = Live(self.mode.database, workspace.topology.databases[self.mode.database], workspace)
         self.learn()
 
     def learn(self) -> None:
@@ -258,7 +261,7 @@ class Database:
         with closing(self.connect()) as connection, connection.cursor() as cursor:
             cursor.execute(f"CREATE TABLE IF NOT EXISTS {SAMPLED} (id INT PRIMARY KEY, moment DATETIME(6))")
         with ExitStack() as stack:
-            sampler = stack.enter_context(Sampler(self.stack.lab, self.addresses, self.mode.name))
+            sampler = stack.enter_context(Writers(self.live, SAMPLED, self.in_container))
             if lagging:
                 stack.enter_context(self.batch())
             ledger, table = stack.enter_context(self.ledger())
@@ -267,15 +270,20 @@ class Database:
         self.settle()
         found = verdict(ledger.records(), self.rows(table), ledger.ended)
         label = what + (", under lag" if lagging else "")
-        two = sampler.two_writers()
-        summary = found.summary + (f", two nodes took writes for {two:.1f} s" if two else "")
+        problems = list(sampler.problems())
+        summary = ", ".join([found.summary, *problems])
         TABLE.append((self.mode.name, label, str(found.acknowledged), f"{found.gap:.2f}", summary))
         print(
             f"{self.mode.name}, {label}: {found.acknowledged} acknowledged, {found.unknown} unknown, longest gap "
             f"{found.gap:.2f} s, {summary} (seed {SEED})"
         )
-        assert not two, summary
+        assert not problems, summary
         return found
+
+    def in_container(self, host: Host, words: Sequence[str]) -> Sequence[str]:
+        """Return the command that runs a program on a node, even if the node has no network."""
+        lab = self.stack.lab
+        return lab.engine.argv("exec", "-i", f"{lab.name}-{host.name}", *words)
 
     @contextmanager
     def batch(self) -> Iterator[None]:

@@ -5,6 +5,7 @@ import signal
 import time
 from contextlib import suppress
 from pathlib import Path
+from typing import Any
 
 from cluster_cli.operations.drills import catalogue
 from cluster_cli.operations.drills.undo import ACCOUNT, SCHEMA, TIMER
@@ -53,14 +54,15 @@ def meet_the_objectives(done: Done) -> None:
     assert done.code == 0, done
 
 
-def end_and_lose_nothing(stack: Stack, name: str, *allowed: str) -> None:
-    """Force a drill. It may fail only because of an outage, or for a reason that contains an `allowed` text."""
+def end_and_lose_nothing(stack: Stack, name: str, *allowed: str) -> dict[str, Any]:
+    """Force a drill, and return its result. It may fail only for an outage, or a reason with an `allowed` text."""
     stack.settle()
     [row] = drill(stack, name, "--force").json["drills"]
     assert row["moments"]["healthy"] is not None, row["reasons"]
     assert row["unmeasured"] == {}
     expected = ("the objective is", *allowed)
     assert [reason for reason in row["reasons"] if not any(text in reason for text in expected)] == []
+    return row
 
 
 def kill_drill(stack: Stack, name: str, since: str, moment: float) -> None:

@@ -37,3 +37,18 @@ def test_the_disk_of_the_data_is_never_unmounted(commands, tmp_path, monkeypatch
     monkeypatch.setattr(empty_disk, "MOUNTS", str(tmp_path / "mountinfo"))
     empty_disk.end({"path": str(tmp_path), "units": ["mariadb"], "readers": []})
     assert commands == expected
+
+
+def test_a_corrupted_copy_is_small_and_has_no_link_to_real_files(tmp_path):
+    real, copy = tmp_path / "real", tmp_path / "copy"
+    (real / "shop").mkdir(parents=True)
+    copy.mkdir()
+    (real / "shop/orders.ibd").write_text("rows")
+    (real / "state").write_text("joined")
+    (real / "ibdata1").write_bytes(b"x" * (8 << 20))
+    (real / "elsewhere").symlink_to(real / "shop")
+    empty_disk.corrupted_copy(str(real), str(copy))
+    assert sorted(path.name for path in copy.rglob("*")) == ["ibdata1", "shop", "state"]
+    assert (copy / "state").read_text() == "joined"
+    assert (copy / "ibdata1").stat().st_size == 8 << 20
+    assert b"xxxxxxxx" not in (copy / "ibdata1").read_bytes()

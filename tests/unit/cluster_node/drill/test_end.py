@@ -55,6 +55,16 @@ def test_only_a_refusal_says_that_a_fault_is_impossible(
         assert capsys.readouterr().err == expected
 
 
+def test_all_steps_of_a_fault_end_even_if_one_does_not(monkeypatch: pytest.MonkeyPatch) -> None:
+    ended: list[object] = []
+    monkeypatch.setitem(fault.FAULTS, "stop", fault.Fault(refuse, refuse))
+    monkeypatch.setitem(fault.FAULTS, "cut", fault.Fault(refuse, lambda request: ended.append(request["port"])))
+    steps = [{"fault": "cut", "port": 1}, {"fault": "stop"}, {"fault": "cut", "port": 2}]
+    with pytest.raises(RefusedError):
+        fault.end_steps({"steps": steps})
+    assert ended == [1, 2]
+
+
 def test_a_file_that_stays_replaced_is_an_error(monkeypatch: pytest.MonkeyPatch) -> None:
     def run(*words: str) -> str:
         if words[0] == "umount":

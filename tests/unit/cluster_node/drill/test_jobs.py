@@ -22,9 +22,9 @@ def node(tmp_path, monkeypatch):
 
 
 def test_the_real_file_is_unchanged_and_nothing_is_left(node, tmp_path):
-    jobs.run_with_wrong_file(node.request)
+    jobs.run_changed(node.request)
     assert f"={tmp_path}/files/job:{tmp_path}/key\n" in (tmp_path / "backup.d/drill.conf").read_text()
-    jobs.run_with_real_file(node.request)
+    jobs.run_unchanged(node.request)
     assert node.verbs == ["daemon-reload", "start", "stop", "daemon-reload", "start"]
     assert not (tmp_path / "backup.d").exists()
     assert (tmp_path / "key").read_text() == "real"
@@ -33,6 +33,14 @@ def test_the_real_file_is_unchanged_and_nothing_is_left(node, tmp_path):
 def test_a_running_backup_is_left_alone(node):
     node.state = "activating"
     with pytest.raises(RefusedError, match="is running"):
-        jobs.run_with_wrong_file(node.request)
-    jobs.run_with_real_file(node.request)
+        jobs.run_changed(node.request)
+    jobs.run_unchanged(node.request)
     assert node.verbs == []
+
+
+def test_a_file_without_the_setting_to_edit_is_refused(node, tmp_path):
+    with pytest.raises(RefusedError, match="lacks the setting"):
+        jobs.run_changed({**node.request, "edit": ["missing", "other"]})
+    assert node.verbs == []
+    jobs.run_changed({**node.request, "edit": ["re(al)", r"nation\1"]})
+    assert (tmp_path / "files/job").read_text() == "national"

@@ -88,6 +88,12 @@ def test_only_one_of_three_galera_copies_can_be_lost(database: str, expected: bo
     assert [bool(drill.needs_force) for drill in found if drill.fault.name == "data-lost"] == [True] * expected
 
 
+def test_corrupted_data_needs_a_takeover_only_where_the_nodes_elect_a_writer() -> None:
+    replication = TOPOLOGY.replace("through: edge", "through: edge, mode: replication")
+    found = [chosen(known(text), ["database/main/data-corrupted"], None, 1)[0] for text in (TOPOLOGY, replication)]
+    assert [(bool(drill.needs_force), drill.survivable) for drill in found] == [(True, True), (True, False)]
+
+
 def test_stopping_all_log_receivers_needs_no_force() -> None:
     found = {drill.name: drill.needs_force for drill in known(f"{TOPOLOGY}logs: {{nodes: [lb1]}}")}
     assert found["logs/receivers/process-stopped"] == ""

@@ -7,7 +7,6 @@ import pytest
 
 from cluster_cli.operations.drills import database_clients
 from cluster_cli.operations.drills.catalogue import drills
-from cluster_cli.operations.drills.clients import Clients, Result
 from cluster_cli.operations.drills.coverage import is_measured
 from cluster_cli.render.load import parse
 from cluster_cli.topology.site_pairs import pairs
@@ -24,8 +23,7 @@ def test_both_sites_are_read_and_a_node_that_fails_is_reported(monkeypatch: pyte
     monkeypatch.setattr(database_clients, "CATCH_UP_SECONDS", 0)
     monkeypatch.setattr(database_clients, "rows_on_node", lambda _live, node: rows[node])
     workspace: Any = SimpleNamespace(topology=TOPOLOGY)
-    clients = Clients({}, results=[Result(CLIENT, 100, "ok", 1, "")])
-    assert database_clients.rows_on_nodes(workspace, CLIENT, clients) == rows
+    assert database_clients.rows_on_nodes(workspace, CLIENT, {1}) == rows
 
 
 def test_the_second_site_is_measured_by_the_client_of_the_first() -> None:

@@ -65,6 +65,11 @@ def test_an_empty_node_must_have_its_copy_before_the_fault_ends(returns_at: int,
     assert judged(RUN, known("database/main/data-lost"), replace(seen(), changes=changes)).verdict == verdict
 
 
+def test_two_writers_fail_a_drill_but_do_not_end_a_series() -> None:
+    found = judged(RUN, known("database/main/node-killed"), replace(seen(), failures=["two nodes"]))
+    assert (found.verdict, found.reasons, found.repaired) == (FAILED, ["two nodes"], True)
+
+
 def test_a_drill_fails_if_its_clients_crashed() -> None:
     found = judged(RUN, known("database/main/node-killed"), seen(failure="killed"))
     assert (found.verdict, found.unmeasured) == (FAILED, {SHOP: "killed", MAIN: "killed"})

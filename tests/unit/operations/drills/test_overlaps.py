@@ -1,23 +1,20 @@
 """Samples show for how long two nodes accepted writes at the same time."""
 
-import subprocess
-import sys
-
 import pytest
 
-from tests.e2e.support.sampler import LOOP, Sample, Spans, two_writers, union
+from cluster_cli.operations.drills.overlaps import Sample, Spans, two_writers, union
 
 AT = {"db1": "a1", "db2": "a2", "db3": "a3"}
 
 
 def rows(*values: tuple[float, bool, str]) -> list[Sample]:
     """Return samples of ten milliseconds each."""
-    return [Sample(moment, moment + 0.01, yes, follows) for moment, yes, follows in values]
+    return [Sample(moment, moment + 0.01, yes, source) for moment, yes, source in values]
 
 
-def steadily(begin: float, end: float, *, yes: bool, follows: str = "-") -> list[Sample]:
+def steadily(begin: float, end: float, *, yes: bool, source: str = "") -> list[Sample]:
     """Return a sample every tenth of a second."""
-    return rows(*((begin + i / 10, yes, follows) for i in range(round((end - begin) * 10))))
+    return rows(*((begin + i / 10, yes, source) for i in range(round((end - begin) * 10))))
 
 
 def test_consecutive_writers_do_not_overlap() -> None:
@@ -31,15 +28,15 @@ def test_two_simultaneous_writers_are_found() -> None:
 
 
 def test_a_slow_sample_counts_only_from_its_end() -> None:
-    late = [Sample(2.5, 3.4, True, "-"), *steadily(3.5, 5, yes=True)]
+    late = [Sample(2.5, 3.4, True, ""), *steadily(3.5, 5, yes=True)]
     assert two_writers({"db1": steadily(0, 3.4, yes=True), "db2": late}, None) == 0
 
 
 def test_a_primary_without_replicas_counts_as_no_writer() -> None:
-    follower = steadily(0, 2, yes=False, follows="a1") + steadily(2, 6, yes=False, follows="a2")
+    follower = steadily(0, 2, yes=False, source="a1") + steadily(2, 6, yes=False, source="a2")
     samples = {"db1": steadily(0, 6, yes=True), "db2": steadily(2, 6, yes=True), "db3": follower}
     assert two_writers(samples, AT) == 0
-    samples["db2"] = steadily(1, 6, yes=True, follows="a1")
+    samples["db2"] = steadily(1, 6, yes=True, source="a1")
     assert two_writers(samples, AT) > 3
 
 
@@ -53,12 +50,3 @@ def test_a_primary_without_replicas_counts_as_no_writer() -> None:
 )
 def test_spans_are_joined(many: list[Spans], one: Spans) -> None:
     assert union(many) == one
-
-
-def test_a_sampler_runs_until_its_input_ends() -> None:
-    argv = [sys.executable, "-c", LOOP, "SELECT 1 AS yes", "", ""]
-    pipes = {"stdin": subprocess.PIPE, "stdout": subprocess.PIPE}
-    with subprocess.Popen(argv, text=True, **pipes) as process:  # type: ignore[call-overload]
-        values = [process.stdout.readline().split()[2:] for _ in range(3)]
-        process.communicate(timeout=10)
-    assert (values, process.returncode) == ([["0", "-"]] * 3, 0), "no server is here"

@@ -1,0 +1,120 @@
+"""The faults of backups. Except for a full disk, they affect one run of a backup, and change no real file."""
+
+import re
+from collections.abc import Callable
+from dataclasses import replace
+
+from cluster_cli.contract.drills import DrillTarget
+from cluster_cli.operations.drills.fault import NONSENSE, ROWS_DELETED, Fault, Request, Victim, full_disk, several
+from cluster_cli.operations.drills.web_clients import root_certificate
+
+SETTINGS = "/etc/cluster/backup.json"
+UNKNOWN_ACCESS_KEY = "[default]\naws_access_key_id = cluster-drill\naws_secret_access_key = cluster-drill\n"
+MISSING = "cluster-drill-missing"
+
+
+def failing(
+    name: str, what: str, change: Callable[[Victim], Request], applies: Callable[[DrillTarget], object]
+) -> Fault:
+    """Return a fault in which one backup must fail. `change` returns what this backup sees differently."""
+    return Fault(
+        name,
+        f"a backup on {{node}} {what}, and is then repeated",
+        lambda victim: {"fault": "job", "units": [victim.target.job], **change(victim)},
+        applies,
+        only_this_service=True,
+        fails_job=True,
+        repeats_job=True,
+        alerts=("BackupFailed", "FilesFailed"),
+    )
+
+
+def repository(victim: Victim) -> str:
+    """Return the directory of the node's repository."""
+    return victim.target.repository[victim.host.name]
+
+
+def has_repository(target: DrillTarget) -> bool:
+    """Return whether each node of a service keeps its repository on its own disk."""
+    return set(target.repository) == set(target.nodes)
+
+
+def has_bucket(target: DrillTarget) -> bool:
+    """Return whether each node of a service keeps its repository in a bucket."""
+    return bool(target.bucket_key)
+
+
+def without_bucket(victim: Victim) -> Request:
+    """Return the change that gives a backup the name of a bucket that does not exist."""
+    s3 = victim.host.vars["backup_s3"]
+    before = f'("bucket": "|"s3:{re.escape(s3["endpoint"])}/){re.escape(s3["bucket"])}'
+    return {"path": SETTINGS, "edit": [before, rf"\g<1>{MISSING}"]}
+
+
+def with_empty_bucket(_: Victim) -> Request:
+    """Return the change that gives a backup a place in its bucket where there are no objects."""
+    return {"path": SETTINGS, "edit": ['("store": "[^"]+)', rf"\g<1>/{MISSING}"]}
+
+
+def full_repository(victim: Victim) -> Request:
+    """Return the request to fill the disk of the repository, and to start a backup."""
+    return several({"fault": "fill", "path": repository(victim)}, {"fault": "job", "units": [victim.target.job]})
+
+
+BACKUP_FAULTS = (
+    Fault(
+        "backup-killed",
+        "a backup on {node} is killed, and then repeated",
+        lambda victim: {"fault": "interrupt", "units": [victim.target.job]},
+        applies=lambda target: target.job,
+        only_this_service=True,
+        repeats_job=True,
+    ),
+    failing(
+        "repository-damaged",
+        "finds a damaged repository",
+        lambda victim: {"path": f"{repository(victim)}/config", "text": NONSENSE},
+        has_repository,
+    ),
+    failing(
+        "repository-missing",
+        "finds its repository unmounted",
+        lambda victim: {"path": repository(victim)},
+        has_repository,
+    ),
+    failing(
+        "key-wrong",
+        "gets the wrong key",
+        lambda victim: {"path": victim.target.key, "text": NONSENSE},
+        lambda target: target.key,
+    ),
+    failing(
+        "bucket-key-wrong",
+        "uses an unknown access key for its bucket",
+        lambda victim: {"path": victim.target.bucket_key, "text": UNKNOWN_ACCESS_KEY},
+        has_bucket,
+    ),
+    failing(
+        "bucket-untrusted",
+        "does not trust the certificate of its bucket",
+        lambda victim: {"path": victim.target.bucket_authority, "text": root_certificate(victim.workspace)},
+        lambda target: target.bucket_authority,
+    ),
+    failing("bucket-unreachable", "cannot reach its bucket", lambda _: {"offline": True}, has_bucket),
+    failing("bucket-missing", "does not find its bucket", without_bucket, has_bucket),
+    failing("bucket-empty", "finds no repository in its bucket", with_empty_bucket, has_bucket),
+    replace(
+        full_disk("a backup on {node} finds a full disk, and is then repeated", full_repository, has_repository),
+        fails_job=True,
+        repeats_job=True,
+    ),
+    Fault(
+        ROWS_DELETED,
+        "the test rows are deleted, and then restored from the backups on {node}",
+        lambda _: {"fault": ROWS_DELETED},
+        applies=lambda target: target.restores_rows,
+        needs_force="the backup node restores the whole database, which takes as long as a restore test",
+        only_this_service=True,
+        clients_continue=True,
+    ),
+)

@@ -1,0 +1,51 @@
+"""The faults that only database servers can have. The real data stays unchanged."""
+
+from cluster_cli.databases.live import CLIENTS
+from cluster_cli.operations.drills.fault import STOPPED, Fault, Request, Victim, several
+from cluster_cli.operations.drills.undo import ACCOUNT, ON_WRITER
+
+READERS = ("cluster-backup-source",)  # units that read the files of a database server
+
+
+def hidden_data(fault: str, victim: Victim) -> Request:
+    """Return the request to start a server on other files than its own. `fault` is the name in the request."""
+    readers = [unit for unit in READERS if unit in victim.host.units]
+    return {"fault": fault, "path": victim.target.data, "units": [victim.target.unit], "readers": readers}
+
+
+def blocked_logins(victim: Victim) -> Request:
+    """Return the request to change the test account on a primary that reaches no replica."""
+    change = ON_WRITER.format(client=CLIENTS[victim.target.unit], sql=f"ALTER USER {ACCOUNT} ACCOUNT UNLOCK")
+    replicas = victim.addresses(set(victim.target.nodes) - {victim.host.name})
+    return several({"fault": "cut", "from": replicas}, {"fault": "command", "words": ["sh", "-c", change]})
+
+
+DATABASE_FAULTS = (
+    Fault(
+        "data-lost",
+        "{unit} on {node} starts without its data, and later with outdated data",
+        lambda victim: hidden_data("empty", victim),
+        applies=lambda target: target.copies_data,
+        needs_force="the node copies all data from another node into its memory",
+        only_this_service=True,
+        needs_copy=True,
+        clients_continue=True,
+    ),
+    Fault(
+        "data-corrupted",
+        "{unit} on {node} crashes, and finds its files corrupted",
+        lambda victim: hidden_data("corrupt", victim),
+        applies=lambda target: target.kind == "database",
+        needs_force="corrupted copies hide the real files of the server until the fault ends",
+        only_this_service=True,
+        clients_continue=True,
+        alerts=STOPPED,
+    ),
+    Fault(
+        "logins-blocked",
+        "an account is changed on {node} while no replica confirms writes",
+        blocked_logins,
+        applies=lambda target: target.waits_for_replica and target.unit == "mysql",
+        needs_force="nobody can log in to the primary",
+    ),
+)

@@ -1,0 +1,99 @@
+"""What a fault is. Its request tells the program `cluster_node.drill.fault` how to inject it on a node."""
+
+from collections.abc import Callable, Collection, Mapping
+from dataclasses import dataclass
+from typing import Any
+
+from cluster_cli.contract.drills import DrillTarget
+from cluster_cli.contract.host import Host
+from cluster_cli.render.workspace import Workspace
+
+Request = Mapping[str, Any]
+DISK_FULL = "disk-full"
+NO_POWER = "power"  # in a lab, the container engine injects this fault
+ROWS_DELETED = "rows-deleted"  # the control machine injects this fault, on the node that takes writes
+# --no-block, because a starting database server could wait for its peers for longer than the fault lasts
+RESTART = ["systemctl", "restart", "--no-block"]
+NONSENSE = "this line is no valid configuration {\n"
+STOPPED = ("ServiceDown", "BalancerDown", "DatabaseServerDown", "CacheServerDown")  # alerts
+
+
+@dataclass(frozen=True)
+class Victim:
+    """The service and the node on which a fault is injected."""
+
+    target: DrillTarget
+    host: Host
+    workspace: Workspace
+
+    @property
+    def other_nodes(self) -> list[str]:
+        """Return the names of all other nodes of the cluster."""
+        return [host.name for host in self.workspace.inventory.hosts if host.name != self.host.name]
+
+    def addresses(self, nodes: Collection[str]) -> list[str]:
+        """Return all addresses of these nodes."""
+        hosts = (host for host in self.workspace.inventory.hosts if host.name in nodes)
+        return sorted({address for host in hosts for address in (host.address, *host.addresses.values())})
+
+
+@dataclass(frozen=True)
+class Fault:
+    """A kind of fault.
+
+    Attributes:
+        name: The last part of the drill's name.
+        what: A description for the user, with the placeholders {node} and {unit}.
+        request: A function that returns the request for the program that injects the fault on the node.
+        applies: A function that returns whether a service can have this fault.
+        not_in_lab: The reason why a container cannot have this fault, or "" if it can.
+        needs_force: The reason why the fault needs --force, or "" if it does not. Such a fault either interrupts
+            clients for as long as it lasts, or harms data.
+        nodes: How many nodes fail, one after the other, and then stay down together. 0 means all nodes at once.
+        only_this_service: Whether the node's other services keep working.
+        fails_job: Whether the service's job must report an error during the fault.
+        repeats_job: Whether the service's job is run again after the fault. The drill fails if that run fails.
+        needs_copy: Whether the node must copy all data from another node before the fault ends. Such a fault
+            needs a healthy cluster, even with --force.
+        clients_continue: Whether clients must be served during the fault, although it needs --force.
+        alerts: The expected alerts. If the fault lasts long enough, at least one must be pending or firing.
+        alert_delay: The seconds until the metrics of the node show the fault.
+    """
+
+    name: str
+    what: str
+    request: Callable[[Victim], Request]
+    applies: Callable[[DrillTarget], object] = lambda _: True
+    not_in_lab: str = ""
+    needs_force: str = ""
+    nodes: int = 1
+    only_this_service: bool = False
+    fails_job: bool = False
+    repeats_job: bool = False
+    needs_copy: bool = False
+    clients_continue: bool = False
+    alerts: tuple[str, ...] = ()
+    alert_delay: int = 0
+
+    @property
+    def hits_process(self) -> bool:
+        """Whether the fault concerns the service's process or its files, and not the node or its network."""
+        return self.only_this_service or self.name == DISK_FULL
+
+
+def several(*steps: Request) -> Request:
+    """Return the request to inject several faults, one after the other. They end together."""
+    return {"fault": "several", "steps": steps}
+
+
+def full_disk(what: str, request: Callable[[Victim], Request], applies: Callable[[DrillTarget], object]) -> Fault:
+    """Return a fault whose request fills a disk."""
+    return Fault(
+        DISK_FULL,
+        what,
+        request,
+        applies,
+        not_in_lab="the containers of a lab share the disk of this machine",
+        needs_force="other programs cannot write to this disk either, and may damage their files",
+        alerts=("DiskFull",),
+    )

@@ -1,0 +1,62 @@
+"""The faults in which a log sender can lose records. docs/how-to/logs.md says which records are lost."""
+
+from cluster_cli.operations.drills.fault import RESTART, Fault, Request, several
+from cluster_cli.services.logs.service import SENDER
+from cluster_cli.topology.logs import LOGS_PORT
+
+CONFIGURATION = "/etc/cluster/logs/sender.conf"
+RECEIVERS_DOWN = {"fault": "cut", "peer_port": LOGS_PORT}
+SHORT_QUEUE = 50  # records; the test client writes these in less than 3 s
+BACKLOG_SECONDS = 2
+# The unit gets a lower rate limit than usual, so that fewer useless records reach the receivers.
+FLOOD = (
+    "systemd-run --quiet --collect --unit=cluster-drill-flood --property=LogRateLimitBurst=500 "
+    "seq --format=flood-of-a-drill-%g 100000"
+)
+
+
+def edited(pattern: str, replacement: str) -> Request:
+    """Return the request to restart the sender with a change in its configuration."""
+    edits = {CONFIGURATION: [pattern, replacement]}
+    return {"fault": "replace", "edits": edits, "units": [SENDER], "then": [*RESTART, SENDER]}
+
+
+def sender_fault(name: str, what: str, request: Request, needs_force: str) -> Fault:
+    """Return a fault of the log sender."""
+    return Fault(
+        name,
+        what,
+        lambda _: request,
+        applies=lambda target: target.unit == SENDER,
+        needs_force=needs_force,
+        only_this_service=True,
+        clients_continue=True,
+    )
+
+
+LOG_FAULTS = (
+    sender_fault(
+        "queue-full",
+        f"{{unit}} on {{node}} reaches no receiver, and its queues hold only {SHORT_QUEUE} records",
+        several(RECEIVERS_DOWN, edited(r'queue\.size="\d+"', f'queue.size="{SHORT_QUEUE}"')),
+        "the receivers never get most of the node's logs from the time of the fault",
+    ),
+    sender_fault(
+        "stopped-with-backlog",
+        "{unit} on {node} is stopped while it reaches no receiver",
+        several(RECEIVERS_DOWN, {"fault": "wait", "pause": BACKLOG_SECONDS}, {"fault": "stop", "units": [SENDER]}),
+        "a few of the node's records can be lost",
+    ),
+    sender_fault(
+        "receivers-untrusted",
+        "{unit} on {node} rejects the certificates of the receivers",
+        edited(r"tls\.permittedPeer=\[[^]]*]", 'tls.permittedPeer=["cluster-drill"]'),
+        "the node's records from the time of the fault can be lost",
+    ),
+    sender_fault(
+        "log-flood",
+        "a service on {node} exceeds the rate limit of journald",
+        {"fault": "command", "words": FLOOD.split()},
+        "a few thousand useless records stay in the logs",
+    ),
+)
