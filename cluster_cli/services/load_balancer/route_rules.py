@@ -94,9 +94,14 @@ def unsupported(balancer: LoadBalancer, frontend: Frontend) -> Iterator[tuple[st
         yield "limit", "cannot limit clients to less than one request a minute", "raise it"
     if frontend.mode == "tcp" and frontend.tls and frontend.tls.certificates:
         yield "tls", "chooses certificates by name only in mode http", "use another port for each"
-    used = {balancer.backends[name].protocol for name in backend_names(frontend) if name in balancer.backends}
-    if frontend.tls is None and "grpc" in used and len(used) > 1:
+    used = [balancer.backends[name] for name in backend_names(frontend) if name in balancer.backends]
+    protocols = {backend.protocol for backend in used}
+    if frontend.tls is None and "grpc" in protocols and len(protocols) > 1:
         yield "routes", "serves either gRPC or HTTP/1.1 on a port without TLS", "add `tls: {}`"
+    for field in ("tls", "send_proxy", "config") if frontend.mode == "tcp" else ():
+        if len({getattr(backend, field) for backend in used}) > 1:
+            what = f"needs the same `{field}` in all backends of a frontend in mode tcp"
+            yield "routes", what, "use another port for each"
 
 
 RULES = (
