@@ -16,6 +16,7 @@ __web_pages: >-
   {%- set files = [] -%}
   {%- for site in __web_sites_without_pages -%}
   {%-   set _ = files.append({'path': '/srv/www/' ~ site['name'] ~ '/index.html',
+                              'placeholder': '<p>Served by <code>',
                               'content': lookup('cluster.core.template', 'index.html.j2',
                                                 template_vars={'__web_site': site})}) -%}
   {%- endfor -%}

@@ -25,6 +25,16 @@ def test_files_that_are_not_listed_are_removed(tmp_path: Path) -> None:
     assert {path.name for path in tmp_path.iterdir()} == {"__main__.py", "__pycache__"}
 
 
+def test_a_placeholder_does_not_replace_a_file_of_the_user(tmp_path: Path) -> None:
+    (tmp_path / "default").write_text("an older default page")
+    (tmp_path / "own").write_bytes(b"\xff my shop")
+    (tmp_path / "link").symlink_to("next-release")
+    names = ("default", "own", "link", "missing")
+    files = [{"path": str(tmp_path / name), "placeholder": "default page"} for name in names]
+    found = managed_files.without_files_of_user(SimpleNamespace(params={"files": files}, check_mode=True))
+    assert [Path(item["path"]).name for item in found] == ["default", "missing"]
+
+
 def test_a_rejected_file_is_an_error(tmp_path: Path) -> None:
     """The module ends before it replaces any file."""
 

@@ -144,6 +144,17 @@ def test_a_replaced_link_is_restored_as_a_link(tmp_path: Path, target: str) -> N
 
 
 @pytest.mark.usefixtures("own_ledger")
+@pytest.mark.parametrize(("text", "kept"), [("a default page, edited", False), ("my shop", True)])
+def test_a_placeholder_that_the_user_replaced_is_kept(tmp_path: Path, text: str, kept: bool) -> None:
+    path = tmp_path / "index.html"
+    ledger.add("placeholders", [[str(path), "default page"]])
+    ledger.record_files([str(path)])
+    path.write_text(text)
+    undo.restore_files(ledger.read())
+    assert path.exists() == kept
+
+
+@pytest.mark.usefixtures("own_ledger")
 def test_modes_are_restored(tmp_path: Path) -> None:
     path = tmp_path / "kept.conf"
     path.touch(mode=0o640)

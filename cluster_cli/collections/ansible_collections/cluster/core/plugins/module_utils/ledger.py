@@ -4,6 +4,7 @@
 - created: files that did not exist before
 - replaced: files whose originals are kept in /var/lib/cluster/originals
 - links: symbolic links that were replaced by files, each with its target
+- placeholders: files that the user may replace, each with the text that marks the cluster's version
 - packages: installed packages
 - configured: those installed packages whose configuration was left from an earlier installation
 - services: started services
@@ -31,6 +32,7 @@ KINDS = (
     "created",
     "replaced",
     "links",
+    "placeholders",
     "packages",
     "configured",
     "services",
@@ -109,6 +111,14 @@ def record_files(paths):
             ledger["created"].append(path)
     if new:
         write(ledger)
+
+
+def lacks_mark(path, mark):
+    """Return whether the user has replaced a placeholder: the path exists, but is a link or lacks the mark."""
+    if os.path.islink(path) or not os.path.isfile(path):
+        return os.path.lexists(path)
+    with open(path, "rb") as handle:
+        return mark.encode() not in handle.read()
 
 
 def flush(*paths):

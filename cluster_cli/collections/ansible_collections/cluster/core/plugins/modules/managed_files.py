@@ -58,6 +58,11 @@ options:
       folder:
         description: A parent directory of the file. Files in it that are not in C(files) are removed.
         type: path
+      placeholder:
+        description:
+          - A part of C(content) that marks the file as a placeholder, which the user may replace.
+          - An existing file without this text is left alone, and M(cluster.core.undo) keeps it too.
+        type: str
 author: the cluster maintainers
 """
 
@@ -91,6 +96,7 @@ FILE_OPTIONS = {
     "secret": {"type": "bool", "default": False},
     "encoding": {"type": "str", "choices": ["text", "base64"], "default": "text"},
     "folder": {"type": "path"},
+    "placeholder": {"type": "str"},
 }
 
 
@@ -202,6 +208,17 @@ def unlisted(files):
                 yield {**defaults, "path": path, "folder": folder, "state": "absent"}
 
 
+def without_files_of_user(module):
+    """Return the files to manage: all except placeholders that the user has replaced."""
+    files = module.params["files"]
+    marks = {item["path"]: item["placeholder"] for item in files if item["placeholder"]}
+    replaced = [path for path, mark in marks.items() if ledger.lacks_mark(path, mark)]
+    if marks and not module.check_mode:
+        ledger.add("placeholders", [list(each) for each in marks.items()])
+        file_digests.record_digests(dict.fromkeys(replaced))
+    return [item for item in files if item["path"] not in replaced]
+
+
 def plan(module):
     """Yield (item, current text) for each file that has to be written or removed."""
     for item in module.params["files"]:
@@ -221,7 +238,7 @@ def main():
     # Ansible reports the arguments of a task, so secrets in them are masked.
     secrets = (item["content"] for item in module.params["files"] if item["secret"])
     module.no_log_values.update(filter(None, secrets))
-    module.params["files"] += list(unlisted(module.params["files"]))
+    module.params["files"] = [*without_files_of_user(module), *unlisted(module.params["files"])]
     changes = list(plan(module))
     changed = [item["path"] for item, before in changes]
     diff = [difference(item, before) for item, before in changes]

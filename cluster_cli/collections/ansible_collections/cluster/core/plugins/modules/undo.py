@@ -126,19 +126,20 @@ def reinstall(module, packages):
 
 def restore_files(changes):
     """Delete the files that the cluster created, and restore the files and links that it replaced."""
+    of_user = {path for path, mark in changes["placeholders"] if ledger.lacks_mark(path, mark)}
     for path in changes["created"]:
-        if os.path.lexists(path):
+        if os.path.lexists(path) and path not in of_user:
             os.unlink(path)
     for path in changes["replaced"]:
         kept = ledger.original_path(path)
-        if os.path.exists(kept):
+        if os.path.exists(kept) and path not in of_user:
             os.makedirs(os.path.dirname(path), exist_ok=True)
             if os.path.ismount(path):  # such as /etc/hosts in a container: it can only be written
                 shutil.copyfile(kept, path)
             else:
                 ledger.copy_with_owner(kept, path + ".cluster-old")
                 os.rename(path + ".cluster-old", path)
-    for path, target in changes["links"]:
+    for path, target in (link for link in changes["links"] if link[0] not in of_user):
         if os.path.lexists(path):
             os.unlink(path)
         os.makedirs(os.path.dirname(path), exist_ok=True)
