@@ -11,3 +11,11 @@ def test_apache_enables_tls_only_for_an_application_that_uses_it(scheme: str) ->
     site = {"name": "app", "port": 80, "health_path": "/healthz", "upstream": f"{scheme}://127.0.0.1:8443"}
     text = rendered("web", "apache/apache2.conf", {"web_node_name": "web1", "web_sites": [site]})
     assert [line in text for line in ("LoadModule ssl_module", "SSLProxyEngine On")] == [scheme == "https"] * 2
+
+
+@pytest.mark.parametrize(("path", "expected"), [("", ""), ("/", "/"), ("/app", "/app/"), ("/app/", "/app/")])
+def test_nginx_appends_requests_to_the_path_of_an_application(path: str, expected: str) -> None:
+    """Without the slash, a request for /cart would be forwarded as /appcart."""
+    site = {"name": "app", "port": 80, "health_path": "/healthz", "upstream": f"http://127.0.0.1:3000{path}"}
+    text = rendered("web", "nginx/nginx.conf", {"web_node_name": "web1", "web_sites": [site]})
+    assert f"proxy_pass http://127.0.0.1:3000{expected};" in text
