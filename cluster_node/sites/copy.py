@@ -29,6 +29,7 @@ from cluster_node.sites.store import COPY_NOTE
 
 PROGRESS, LOCK = f"{RUN}/copy-progress", f"{RUN}/copy.lock"
 POSITION = "cluster-site-position"  # marks a complete copy, and has its position
+FETCHING = "fetching-site"  # a file next to the copy, which exists until the copy is complete
 UNPACK = {"mariadb": "mbstream", "mysql": "tar"}
 
 
@@ -48,8 +49,9 @@ def fetch(name: str, source: str) -> dict[str, Any]:
     data = DataDirectory(engine)
     incoming = beside(data, "incoming-site")
     with held(LOCK):
-        shutil.rmtree(incoming, ignore_errors=True)
         data.make_aside_folder()
+        write_atomically(beside(data, FETCHING), "")
+        shutil.rmtree(incoming, ignore_errors=True)
         os.mkdir(incoming, mode=0o700)
         try:
             received = receive(pair.copy_source(source), incoming, report_progress, UNPACK[pair.engine])
@@ -64,6 +66,7 @@ def fetch(name: str, source: str) -> dict[str, Any]:
         run("chown", "--recursive", "--no-dereference", f"{ACCOUNT}:{ACCOUNT}", incoming)
         os.sync()
         write_atomically(os.path.join(incoming, POSITION), position)
+        os.unlink(beside(data, FETCHING))
     return {"bytes": received["bytes"], "position": position}
 
 
@@ -91,6 +94,8 @@ def put(name: str, role: str) -> dict[str, str]:
     with held(LOCK):
         aside, incoming = beside(data, f"before-{read_json(COPY_NOTE)['began']}"), beside(data, "incoming-site")
         server_steps(name).refuse_running_server()
+        if role == "seed" and os.path.exists(beside(data, FETCHING)):
+            raise RefusedError(f"the copy in {incoming} is incomplete; run `cluster site rejoin` with --clone")
         if not os.path.isdir(aside):
             if role == "seed" and not os.path.exists(os.path.join(incoming, POSITION)):
                 raise RefusedError(f"there is no complete copy in {incoming}")

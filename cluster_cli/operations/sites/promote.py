@@ -172,4 +172,5 @@ def take_over(live: LiveSite, reports: Reports, record: Record) -> None:
     """Tell the nodes of this site to take writes without waiting for the other site's last transactions."""
     own = [node for node in live.nodes if node in reports.records]
     live.on_all(own, lambda node: step(live, node, "confirm", pair(live).first, str(record.term), seconds=15))
-    send_record(live, record.next_step(alone=True), reports.records)
+    if not send_record(live, record.next_step(alone=True), reports.records):
+        raise refused(f"{live.name} could not take the writes", "no node stored the new record", AGAIN)
