@@ -6,7 +6,7 @@ from typing import Any
 
 from cluster_cli.operations.adopt.balancer import Balancer
 from cluster_cli.operations.adopt.haproxy.balancer import haproxy_balancer
-from cluster_cli.operations.adopt.keepalived import Instance, virtual_ips
+from cluster_cli.operations.adopt.keepalived import Instance, common_prefix, virtual_ips
 from cluster_cli.operations.adopt.listening import Addresses
 from cluster_cli.operations.adopt.machines import Machine
 from cluster_cli.operations.adopt.nginx.balancer import nginx_balancer
@@ -54,15 +54,20 @@ def changes_for_clients(machine: Machine, found: Balancer) -> Iterator[Left]:
 
 
 def groups(found: Sequence[Balancer], instances: Sequence[Instance]) -> list[list[Balancer]]:
-    """Group the load balancers that share a virtual IP or have the same configuration."""
-    shared = {each.node: {row.address for row in instances if row.node == each.node} for each in found}
+    """Group the load balancers that share a virtual IP.
+
+    One without virtual IPs joins the first group with the same configuration.
+    """
+    ips = {each.node: {row.ip for row in instances if row.node == each.node} for each in found}
     joined: list[list[Balancer]] = []
-    for each in found:
-        mates = (group for group in joined if shared[each.node] & shared[group[0].node] or each.same(group[0]))
-        if group := next(mates, None):
-            group.append(each)
+    for each in sorted(found, key=lambda each: not ips[each.node]):
+        if own := ips[each.node]:
+            mates = [group for group in joined if any(own & ips[other.node] for other in group)]
         else:
-            joined.append([each])
+            mates = [group for group in joined if each.same(group[0])][:1]
+        merged = sorted([each, *(other for group in mates for other in group)], key=found.index)
+        joined = [*(group for group in joined if group not in mates), merged]
+        joined.sort(key=lambda group: found.index(group[0]))
     return joined
 
 
@@ -78,7 +83,7 @@ def section(
             left += [Left(row.source, row.address, SECOND_NODE) for row in own]
             own = []
         left += [row for each in group[1:] for row in differences(group[0], each)]
-        left += other_vrrp(own)
+        left += [*other_vrrp(own), *other_prefixes(own)]
         settings = {key: value for key, value in group[0].settings.items() if key not in ("engine", "frontends")}
         balancers[NAME if number == 1 else f"{NAME}-{number}"] = {
             **{key: group[0].settings[key] for key in ("engine",) if key in group[0].settings},
@@ -109,6 +114,13 @@ def other_vrrp(instances: Sequence[Instance]) -> Iterator[Left]:
         if plain(vrrp([each])) != plain(vrrp(instances)):
             why = f"`advert_int`, `nopreempt` and `unicast_peer` become those of {instances[0].address}"
             yield Left(each.source, each.address, f"{why} on {instances[0].node}")
+
+
+def other_prefixes(instances: Sequence[Instance]) -> Iterator[Left]:
+    """Yield the virtual IPs whose prefix length changes."""
+    for each in instances:
+        if each.prefix != (prefix := common_prefix(each.ip, instances)):
+            yield Left(each.source, each.address, f"its prefix length becomes {prefix}, as on another node")
 
 
 def differences(one: Balancer, other: Balancer) -> Iterator[Left]:

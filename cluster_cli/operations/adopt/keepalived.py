@@ -2,8 +2,8 @@
 
 import re
 from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import dataclass
-from ipaddress import IPv4Network, ip_interface
+from dataclasses import dataclass, replace
+from ipaddress import IPv4Network, ip_address, ip_interface
 from typing import Any
 
 from cluster_cli.operations.adopt.keepalived_blocks import Block, blocks
@@ -28,6 +28,13 @@ CONDITION = (
     "a virtual IP moves if the load balancer stops or does not answer; there is no field for other conditions"
 )
 NOTIFY = "use `vrrp.notify`, one program for all changes"
+NUMBERS = {
+    "virtual_router_id": re.compile(r"\d+"),
+    "priority": re.compile(r"\d+"),
+    "advert_int": re.compile(r"\d+\.?\d*|\.\d+"),
+}
+NO_NUMBER = "its value cannot be read as a number, so the default is used"
+NO_ADDRESS = "it cannot be read as an IP address; add the address to `virtual_ips`"
 REASONS = {
     "authentication": "VRRP version 3 has no passwords; the firewall accepts advertisements only from the nodes",
     "virtual_ipaddress_excluded": "add each address to `virtual_ips`",
@@ -43,7 +50,7 @@ class Instance:
     """One virtual IP of a VRRP instance on a machine.
 
     Attributes:
-        address: The virtual IP with its prefix length.
+        address: The virtual IP as it is written, with or without a prefix length.
         own: The lines that the topology has no field for. They are copied to `config`.
     """
 
@@ -57,6 +64,16 @@ class Instance:
     unicast: bool
     own: str
     source: SourceLine
+
+    @property
+    def ip(self) -> str:
+        """Return the virtual IP without a prefix length."""
+        return str(ip_interface(self.address).ip)
+
+    @property
+    def prefix(self) -> int:
+        """Return the prefix length. Without one, keepalived uses that of a single address."""
+        return ip_interface(self.address).network.prefixlen
 
 
 def instances(node: str, files: Mapping[str, str]) -> tuple[list[Instance], list[Left]]:
@@ -90,8 +107,11 @@ def of_instance(node: str, block: Block, left: list[Left]) -> Iterator[Instance]
                 Left(each.source, each.words[0], REASONS.get(each.words[0], "the topology has no field for it"))
             )
     rows = [row for each in block.inner if each.words[0] == "virtual_ipaddress" for row in each.inner]
+    left += [Left(row.source, row.text, NO_ADDRESS) for row in rows if not is_address(row)]
+    rows = list(filter(is_address, rows))
     left += [Left(row.source, row.text, f"there is no field for `{word}`") for row in rows for word in others(row)]
-    router_id = int(block.value("virtual_router_id", "0"))
+    values = numbers(block, left)
+    router_id = int(values.value("virtual_router_id", "0"))
     for number, row in enumerate(rows):
         device = dict(zip(row.words, row.words[1:], strict=False)).get("dev")
         yield Instance(
@@ -99,13 +119,30 @@ def of_instance(node: str, block: Block, left: list[Left]) -> Iterator[Instance]
             row.words[0],
             device or block.value("interface"),
             router_id if number == 0 else 0,
-            int(block.value("priority", "100")),
-            float(block.value("advert_int", "1")),
+            int(values.value("priority", "100")),
+            float(values.value("advert_int", "1")),
             preempt=not block.has("nopreempt"),
             unicast=block.has("unicast_peer"),
             own="\n".join(map(written, own)),
             source=row.source,
         )
+
+
+def numbers(block: Block, left: list[Left]) -> Block:
+    """Return a block with only its valid numeric settings. Add the invalid ones to `left`."""
+    rows = [each for each in block.inner if each.words[0] in NUMBERS]
+    valid = [each for each in rows if NUMBERS[each.words[0]].fullmatch("".join(each.words[1:2]))]
+    left += [Left(each.source, each.text, NO_NUMBER) for each in rows if each not in valid]
+    return replace(block, inner=valid)
+
+
+def is_address(row: Block) -> bool:
+    """Return whether a line begins with an IP address."""
+    try:
+        ip_interface(row.words[0])
+    except ValueError:
+        return False
+    return True
 
 
 def others(row: Block) -> list[str]:
@@ -119,6 +156,11 @@ def written(block: Block) -> str:
     return f"{block.text} {{\n{inner}}}" if block.inner else block.text
 
 
+def common_prefix(ip: str, found: Sequence[Instance]) -> int:
+    """Return the shortest prefix length of a virtual IP on any machine, so that no machine loses a route."""
+    return min(each.prefix for each in found if each.ip == ip)
+
+
 def virtual_ips(found: Sequence[Instance], network: IPv4Network) -> list[dict[str, Any]]:
     """Return the virtual IPs of machines that share them. The node with the highest priority is preferred.
 
@@ -126,13 +168,12 @@ def virtual_ips(found: Sequence[Instance], network: IPv4Network) -> list[dict[st
     """
     by_address: dict[str, list[Instance]] = {}
     for each in found:
-        by_address.setdefault(each.address, []).append(each)
+        by_address.setdefault(each.ip, []).append(each)
     rows = []
     for address, sharing in by_address.items():
         first = max(sharing, key=lambda each: each.priority)
-        known = ip_interface(address)
-        row: dict[str, Any] = {"address": From(str(known.ip), first.source), "prefix": known.network.prefixlen}
-        if known.ip not in network and first.interface:
+        row: dict[str, Any] = {"address": From(address, first.source), "prefix": common_prefix(address, found)}
+        if ip_address(address) not in network and first.interface:
             row["interface"] = first.interface
         if first.preempt and len({each.priority for each in sharing}) > 1:
             row["prefer"] = first.node

@@ -4,6 +4,7 @@ import shlex
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 
+from cluster_cli.operations.adopt.keepalived_parameters import expanded
 from cluster_cli.operations.adopt.source import SourceLine
 
 
@@ -28,9 +29,9 @@ class Block:
 def blocks(node: str, files: Mapping[str, str]) -> list[Block]:
     """Return the blocks of all files. Comments begin with ! or #."""
     root = Block((), "", SourceLine(node, "", 0))
-    for path, text in files.items():
+    for path, lines in expanded(files):
         stack = [root]
-        for number, raw in enumerate(text.splitlines(), 1):
+        for number, raw in lines:
             for part in parts(raw):
                 if part == "{":
                     stack.append(stack[-1].inner[-1] if stack[-1].inner else root)

@@ -142,3 +142,35 @@ def test_ipv6_addresses_of_a_load_balancer_are_listed(monkeypatch: pytest.Monkey
     both = machine(11, HAPROXY.replace("*:80", ":::80 v4v6"))
     both.configuration["addresses"].append(["eth0", "2001:db8::11/64"])
     assert [row.text for row in adopted(monkeypatch, both, machine(12)).left] == ["2001:db8::11/64"]
+
+
+def test_two_pairs_with_the_same_configuration_stay_separate(monkeypatch: pytest.MonkeyPatch) -> None:
+    other = KEEPALIVED.replace(".100/", ".101/").replace("51", "52")
+    found = adopted(
+        monkeypatch, machine(11), machine(13, HAPROXY, other), machine(12), machine(14, HAPROXY, other)
+    )
+    assert (found.left, found.problems) == ((), ())
+    assert [
+        (each.nodes, [str(vip.address) for vip in each.virtual_ips])
+        for each in parse(found.text).load_balancers.values()
+    ] == [(("lb11", "lb12"), ["10.0.0.100"]), (("lb13", "lb14"), ["10.0.0.101"])]
+
+
+@pytest.mark.parametrize(
+    "addresses", [("", "", ""), ("10.0.0.100", "10.0.0.101", "10.0.0.100\n10.0.0.101")], ids=["none", "chain"]
+)
+def test_machines_without_separate_virtual_ips_are_one_load_balancer(
+    monkeypatch: pytest.MonkeyPatch, addresses: tuple[str, ...]
+) -> None:
+    texts = [KEEPALIVED.replace("10.0.0.100/24", each) for each in addresses]
+    found = adopted(monkeypatch, *(machine(number, HAPROXY, text) for number, text in enumerate(texts, 11)))
+    assert "nodes: [lb11, lb12, lb13]\n" in found.text.partition("firewall:")[0]
+
+
+@pytest.mark.parametrize("haproxy", [HAPROXY, HAPROXY.replace("3000", "3001")], ids=["same", "different"])
+def test_a_virtual_ip_with_and_without_a_prefix_is_one(monkeypatch: pytest.MonkeyPatch, haproxy: str) -> None:
+    found = adopted(monkeypatch, machine(11, haproxy, KEEPALIVED.replace("/24", "")), machine(12))
+    assert found.problems == ()
+    (balancer,) = parse(found.text).load_balancers.values()
+    assert [(str(each.address), each.prefix) for each in balancer.virtual_ips] == [("10.0.0.100", 24)]
+    assert [row.source.node for row in found.left if "prefix length becomes 24" in row.why] == ["lb11"]

@@ -1,0 +1,45 @@
+"""Replace the parameters in keepalived's configuration files (keepalived.conf(5), "Parameter substitution")."""
+
+import re
+from collections.abc import Iterator, Mapping
+
+DEFINITION = re.compile(r'\s*\$(\w+)\s*=\s*((?:"[^"]*"|[^!#])*)')  # the value ends at a comment
+USE = re.compile(r"\$\{(\w+)\}|\$(\w+)(?!\S)")
+DEEPEST = 10  # levels of parameters within parameters
+
+
+def expanded(files: Mapping[str, str]) -> Iterator[tuple[str, list[tuple[int, str]]]]:
+    """Yield the path and the numbered lines of each file, without definitions. Unknown parameters stay.
+
+    A parameter has the value of its latest definition. One that is not defined yet can come from an included file.
+    """
+    rows = {path: list(statements(text)) for path, text in files.items()}
+    values = {name: text for each in rows.values() for _, name, text in each if name}
+    for path, each in rows.items():
+        lines: list[tuple[int, str]] = []
+        for number, name, text in each:
+            if name:
+                values[name] = text
+            else:
+                lines += [(number, line) for line in replaced(text, values).splitlines()]
+        yield path, lines
+
+
+def statements(text: str) -> Iterator[tuple[int, str, str]]:
+    """Yield (line number, name, value) for each definition, and (line number, "", line) for each other line."""
+    lines = enumerate(text.splitlines(), 1)
+    for number, line in lines:
+        if match := DEFINITION.match(line):
+            value = match[2].strip()
+            while value.endswith("\\"):  # the definition continues on the next line
+                value = f"{value[:-1]}\n{next(lines, (0, ''))[1].strip()}"
+            yield number, match[1], value.strip()
+        else:
+            yield number, "", line
+
+
+def replaced(text: str, values: Mapping[str, str]) -> str:
+    """Return a text in which the known parameters are replaced by their values."""
+    for _ in range(DEEPEST):
+        text = USE.sub(lambda match: values.get(match[1] or match[2], match[0]), text)
+    return text
