@@ -12,9 +12,10 @@ from cluster_cli.operations.adopt.nginx.covered import FOR_FILES, is_covered, le
 from cluster_cli.operations.adopt.nginx.directives import Directive, read
 from cluster_cli.operations.adopt.nginx.frontends import Row, frontend
 from cluster_cli.operations.adopt.nginx.locations import config
+from cluster_cli.operations.adopt.nginx.sandbox import outside_sandbox
 from cluster_cli.operations.adopt.nginx.servers import by_port, is_inherited, servers
 from cluster_cli.operations.adopt.nginx.streams import streams
-from cluster_cli.operations.adopt.source import CopyError, Left, SourceLine, unexpressed
+from cluster_cli.operations.adopt.source import CopyError, Left, SourceLine, source_lines, unexpressed
 
 FORGOTTEN = "it is not in the topology: there is no field for it, or it has no effect"
 HTTPS_PORT = 443
@@ -41,6 +42,8 @@ def nginx_balancer(files: Mapping[str, str], addresses: Addresses) -> Balancer |
     left += possible_secrets(own)
     settings = {"engine": "nginx", "frontends": fronts, "backends": kept, **config(own)}
     left += forgotten(main, settings, left)
+    in_topology = set(source_lines(settings))
+    left += outside_sandbox(line for line in everything(main) if line.source in in_topology)
     return Balancer(addresses.node, settings, left, opened(copied, found))
 
 

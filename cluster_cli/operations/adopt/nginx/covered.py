@@ -38,7 +38,10 @@ MODULES = "/etc/nginx/modules-enabled/"
 # `max_connections` is 4000 by default. nginx counts each connection twice: on the client and the upstream side.
 MOST_CONNECTIONS = 8000
 LOGS = {"access_log": "/var/log/nginx/access.log", "error_log": "/var/log/nginx/error.log"}
-ONLY_ERRORS = "the cluster logs errors to /var/log/nginx; for more, add the line to `config` of the frontends"
+ONLY_ERRORS = (
+    "the cluster logs errors to /var/log/nginx; for more, add the line to `config` of the frontends, "
+    "with a file in that directory"
+)
 SECRETS = ("authorization", "key ", "api-key", "token", "secret", "passw", "credential")
 MAY_HAVE_SECRET = "it is copied to the topology; if it has a secret, remove it before others can read the file"
 

@@ -123,3 +123,36 @@ def test_upstreams_selected_by_a_map_are_copied(monkeypatch: pytest.MonkeyPatch)
 @pytest.mark.parametrize(("value", "expected"), [("1h30m", "5400s"), ("'1m 30'", "90s"), ("1w", "1d")])
 def test_timeouts_keep_their_meaning(monkeypatch: pytest.MonkeyPatch, value: str, expected: str) -> None:
     assert f"server_timeout: {expected} " in result(monkeypatch, site(inner=f"proxy_read_timeout {value};"))[0]
+
+
+@pytest.mark.parametrize(
+    ("line", "setting"),
+    [
+        ("proxy_cache_path /var/cache/shop keys_zone=shop:1m;", "`ReadWritePaths=/var/cache/shop`"),
+        ("proxy_temp_path /srv/spool 1 2;", "`ReadWritePaths=/srv/spool`"),
+        ("client_body_temp_path /home/shop/body;", "`ReadWritePaths=/home/shop/body`, `ProtectHome=read-only`"),
+        ("proxy_cache_path /tmp/shop/cache keys_zone=shop:1m;", "`ReadWritePaths=/tmp`, `PrivateTmp=no`"),
+        ("server { listen 81; access_log /var/log/nginx-shop/$host/all.log; }", "=/var/log/nginx-shop`"),
+        ("server { listen 81; error_log logs/error.log; }", "`ReadWritePaths=/usr/share/nginx/logs`"),
+    ],
+)
+def test_lines_that_write_outside_the_sandbox_are_listed(
+    monkeypatch: pytest.MonkeyPatch, line: str, setting: str
+) -> None:
+    _, left = result(monkeypatch, http=line)
+    (warning,) = [row for row in left if "sandbox" in row]
+    assert setting in warning
+
+
+@pytest.mark.parametrize(
+    "line",
+    [
+        "proxy_cache_path /var/lib/nginx/shop keys_zone=shop:1m;",
+        "server { listen 81; access_log /var/log/nginx/shop.log; error_log stderr; }",
+        "server { listen 81; access_log off; error_log syslog:server=unix:/dev/log; }",
+        "server { listen 81; error_log /dev/null; }",
+        "access_log /srv/shop.log;",  # it is not copied
+    ],
+)
+def test_lines_that_work_in_the_sandbox_get_no_warning(monkeypatch: pytest.MonkeyPatch, line: str) -> None:
+    assert not any("sandbox" in row for row in result(monkeypatch, http=line)[1])
