@@ -6,9 +6,11 @@ import shlex
 from collections.abc import Sequence
 from typing import Any
 
+from ansible.errors import AnsibleActionFail
 from ansible.plugins.action import ActionBase
 
 INDEX_SECONDS = 86400
+NOT_FOUND = 1  # exit code of dpkg-query if it does not know one of the packages
 OPTIONS = {
     "state": "present",
     "install_recommends": False,
@@ -54,17 +56,23 @@ class ActionModule(ActionBase):  # type: ignore[misc]
         self, added: list[str], removed: list[str], configured: list[str], task_vars: dict[str, Any] | None
     ) -> None:
         """Record installed and removed packages in the node's ledger, the list of changes that can be undone."""
-        self._execute_module(
+        result = self._execute_module(
             module_name="cluster.core.packages",
             module_args={"name": added, "removed": removed, "configured": configured},
             task_vars=task_vars,
         )
+        if result.get("failed"):
+            why = result.get("module_stderr") or result.get("msg", "")
+            raise AnsibleActionFail(f"cannot record the packages of this node for `cluster down`: {why}".strip())
 
     def _installed(self, names: Sequence[str] = (), status: str = "installed") -> dict[str, str]:
         """Return the versions of the packages with a status, among `names` or else among all packages."""
         words = " ".join(map(shlex.quote, names))
         shown = "${Package} ${Version} ${db:Status-Status}\\n"
-        output = self._low_level_execute_command(f"dpkg-query --show --showformat='{shown}' {words} 2>/dev/null")
+        output = self._low_level_execute_command(f"dpkg-query --show --showformat='{shown}' {words}")
+        if output["rc"] not in ((0, NOT_FOUND) if names else (0,)):
+            why = output["stderr"].strip() or f"dpkg-query ended with exit code {output['rc']}"
+            raise AnsibleActionFail(f"cannot list the packages of this node: {why}")
         rows = (line.split() for line in output["stdout_lines"])
         return {row[0]: row[1] for row in rows if len(row) == 3 and row[2] == status}
 
