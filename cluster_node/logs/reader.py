@@ -117,12 +117,10 @@ class Query:
     def files(self, stored: Mapping[str, Path]) -> Iterator[Path]:
         """Yield the files that may have matching records. The newest file of a stream ends with `.log`."""
         for path in stored["security"].glob("*.log*"):
-            if is_selected(self.nodes, path.name.split(".log")[0]):
+            if is_selected(self.nodes, stream_name(path)):
                 yield path
         for path in () if self.security else stored["logs"].glob("*/*.log*"):
-            if is_selected(self.nodes, path.parent.name) and is_selected(
-                self.services, path.name.split(".log")[0]
-            ):
+            if is_selected(self.nodes, path.parent.name) and is_selected(self.services, stream_name(path)):
                 yield path
 
     def matches(self, line: str) -> bool:
@@ -131,6 +129,11 @@ class Query:
         if len(words) < 4 or (self.until and words[0] > self.until):
             return False
         return words[0] >= self.since and is_selected(self.services, words[2])
+
+
+def stream_name(path: Path) -> str:
+    """Return the service or node that a file is named after. That name can contain `.log`, too."""
+    return path.name.rpartition(".log")[0]
 
 
 def is_selected(names: Collection[str], name: str) -> bool:
@@ -150,6 +153,9 @@ def records(query: Query, stored: Mapping[str, Path], after: float = 0.0) -> lis
                 selected += filter(query.matches, lines(path))
         except FileNotFoundError:
             continue  # logrotate has just renamed it
+        except EOFError:
+            if not path.with_suffix("").exists():  # logrotate keeps the original until it is compressed
+                raise
     return unique(selected)
 
 
@@ -224,4 +230,4 @@ def whole_lines(path: Path, offset: int) -> tuple[list[str], int]:
         file.seek(offset)
         text = file.read()
     whole = text[: text.rfind(b"\n") + 1]
-    return whole.decode("utf-8", "replace").splitlines(keepends=True), offset + len(whole)
+    return [line.decode("utf-8", "replace") for line in whole.splitlines(keepends=True)], offset + len(whole)

@@ -31,14 +31,15 @@ def read(hosts: Sequence[Host], query: Query, tell: Tell) -> list[Record]:
         from_journal(name, json.loads(line))
         for name, answer in answers.items()
         if answer.rc == 0
-        for line in answer.out.splitlines()
+        for line in filter(None, answer.out.split("\n"))  # `splitlines` would also split at U+2028 in a message
     )
 
 
 def follow(hosts: Sequence[Host], query: Query, tell: Tell) -> Iterator[Record]:
-    """Yield new records."""
+    """Yield new records. Raises ClusterError when no node is left."""
     for name, line in lines(hosts, query.of_journal()):
         if line.startswith("{"):
             yield from_journal(name, json.loads(line))
         else:
             tell(f"# {name}: {line}")
+    raise ClusterError("no journal can be followed", hint="see the messages above, and: cluster status")

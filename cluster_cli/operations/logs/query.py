@@ -42,6 +42,7 @@ class Query:
     def of_journal(self) -> str:
         """Return the command for a node's journal."""
         words = ["journalctl", "--no-pager", "-q", "-o", "json", f"--output-fields={','.join(FIELDS)}"]
+        words += ["--all"]  # otherwise, a message of more than 4096 bytes is null
         words += [f"--since={quoted(self.since)}"]
         words += [f"--until={quoted(self.until)}"] if self.until else []
         words += [f"-u {quoted(service)}" for service in self.services]

@@ -13,6 +13,7 @@ from cluster_cli.render.inventory import Inventory
 
 SECONDS = 120
 REFUSED = 2  # exit code of the reader for invalid options
+NOT_INSTALLED = "can't open file"  # Python reports a missing program with the same exit code
 Tell = Callable[[str], None]
 
 
@@ -26,9 +27,9 @@ def read(hosts: Sequence[Host], query: Query, tell: Tell) -> list[Record] | None
     for host in hosts:
         answer = ssh.run(host, query.of_receiver(), timeout=SECONDS)
         if answer.rc == 0:
-            return list(without_repeats(filter(None, map(from_line, answer.out.splitlines()))))
+            return list(without_repeats(filter(None, map(from_line, answer.out.split("\n")))))
         why = answer.err.strip().split("\n")[-1]
-        if answer.rc == REFUSED:
+        if answer.rc == REFUSED and NOT_INSTALLED not in why:
             raise ClusterError("the logs cannot be read", where=host.name, why=why, hint=TIMES, code=Exit.USAGE)
         tell(f"# {host.name} is not available: {why}")
     return None
@@ -47,7 +48,7 @@ def without_repeats(records: Iterable[Record]) -> Iterator[Record]:
 
 
 def follow(hosts: Sequence[Host], query: Query, tell: Tell) -> Iterator[Record]:
-    """Yield new records. If a receiver fails, continue with the next one. Stop when no receiver is left."""
+    """Yield new records. If a receiver fails, continue with the next one. Raises ClusterError after the last."""
     last, newest = "", None
     for host in hosts:
         query_of_host = replace(query, since=last.replace("T", " ").replace("+00:00", " UTC")) if last else query
@@ -60,3 +61,4 @@ def follow(hosts: Sequence[Host], query: Query, tell: Tell) -> Iterator[Record]:
                     last, newest = record.at, record
                 yield record
         tell(f"# {host.name} stopped sending logs{': ' + error if error else ''}")
+    raise ClusterError("no log receiver can be followed", hint="see the messages above, and: cluster status")

@@ -89,3 +89,19 @@ def test_systemd_parses_times(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(subprocess, "run", lambda *_, **__: SimpleNamespace(stdout=""))
     with pytest.raises(ValueError, match="is not a time"):
         reader.seconds("soon")
+
+
+def test_a_file_that_is_being_compressed_is_read_from_its_original(stored: dict[str, Path]) -> None:
+    (stored["logs"] / "web1/nginx.log-20260131.gz").write_bytes(gzip.compress(line(2).encode())[:-20])
+    assert numbers(reader.records(reader.Query(), stored)) == [1, 2, 3, 4, 5]
+
+
+def test_a_service_with_log_in_its_name_is_found(stored: dict[str, Path]) -> None:
+    (stored["logs"] / "web1/shop.login.log").write_text(line(6, service="shop.login"))
+    assert numbers(reader.records(reader.Query(services=("shop.login",)), stored)) == [6]
+
+
+def test_a_unicode_line_separator_does_not_end_a_new_record(stored: dict[str, Path]) -> None:
+    follower, record = reader.Follower(reader.Query(), stored), line(6).replace("number", "one\u2028two")
+    (stored["logs"] / "web1/shop.log").write_text(record, encoding="utf-8")
+    assert follower.new_records() == [record]

@@ -92,6 +92,10 @@ def test_queries_are_quoted() -> None:
     assert query.of_journal().endswith(" --since='-1h' --until='now' -u 'x; reboot' --facility=auth,authpriv")
 
 
+def test_long_messages_are_requested_from_the_journal() -> None:
+    assert "--all" in Query().of_journal().split()
+
+
 def hosts(*names: str) -> list[Any]:
     return [SimpleNamespace(name=name) for name in names]
 
