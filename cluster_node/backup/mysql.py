@@ -15,9 +15,10 @@ SERVER_OPTIONS = (
     "--skip-name-resolve",
 )  # fmt: skip
 INIT_FILE = "rights.sql"
-# The backup program logs in as this account. The copy gives it only read privileges, so grant it all.
+# The backup program logs in as this account. The copy gives it only read privileges, so grant it all. Without
+# GRANT OPTION, it could not replay the statements that grant privileges.
 PRIVILEGES = """CREATE USER IF NOT EXISTS 'mysql'@'localhost' IDENTIFIED WITH auth_socket;
-GRANT ALL ON *.* TO 'mysql'@'localhost';
+GRANT ALL ON *.* TO 'mysql'@'localhost' WITH GRANT OPTION;
 """
 
 
