@@ -33,6 +33,7 @@ class DrillTarget:
         clients_wait: Whether the service tolerates the failure of all its nodes, because its clients queue their
             data until a node is back.
         data: The directory with the service's data; empty if it writes none.
+        self_contained: Whether that directory has all files of a database server, so that a drill can hide them.
         copies_data: Whether a node that has lost this data fetches a new copy without an operator, while at
             least two other nodes keep the data.
         relays_messages: Whether two nodes that cannot reach each other keep working through a third one.
@@ -56,6 +57,7 @@ class DrillTarget:
     only_process: bool = False
     clients_wait: bool = False
     data: str = ""
+    self_contained: bool = False
     copies_data: bool = False
     relays_messages: bool = False
     waits_for_replica: bool = False

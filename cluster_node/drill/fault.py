@@ -8,7 +8,6 @@ reboot. `end` deletes this program and the request. If `end` fails, both are kep
 import json
 import os
 import shutil
-import subprocess
 import sys
 import time
 from collections.abc import Callable, Mapping
@@ -17,7 +16,7 @@ from dataclasses import dataclass
 from typing import Any
 
 from cluster_node.base.errors import RefusedError
-from cluster_node.drill import delay, disk, empty_disk, files, jobs, machine, packets, units
+from cluster_node.drill import delay, disk, empty_disk, files, jobs, machine, packets, programs, units
 
 FOLDER = "/run/cluster-drill"
 REQUEST = f"{FOLDER}/request.json"
@@ -53,7 +52,9 @@ def nothing_to_undo(_request: Request) -> None:
 FAULTS: "dict[str, Fault]" = {
     "several": Fault(begin_steps, end_steps),
     "wait": Fault(lambda request: time.sleep(request["pause"]), nothing_to_undo),
-    "command": Fault(lambda request: subprocess.Popen(request["words"]), nothing_to_undo),
+    "idle": Fault(jobs.refuse_running, nothing_to_undo),
+    "run": Fault(programs.finish, nothing_to_undo),
+    "hang": Fault(programs.hang, nothing_to_undo),
     "freeze": Fault(units.signal("STOP"), units.resume),
     "kill": Fault(units.signal("KILL"), units.start),
     "interrupt": Fault(jobs.interrupt, units.start),

@@ -4,6 +4,7 @@ import os
 import time
 from collections.abc import Iterator, Mapping
 from contextlib import suppress
+from fnmatch import fnmatch
 from typing import Any
 
 from cluster_node.base.commands import run, systemctl
@@ -67,6 +68,14 @@ def run_unchanged(request: Request) -> None:
         os.rmdir(os.path.dirname(drop_in))
     run("systemctl", "daemon-reload")
     units.start(request)
+
+
+def refuse_running(request: Request) -> None:
+    """Raise RefusedError if a unit runs that matches the pattern request["jobs"], but not request["except"]."""
+    lines = run("systemctl", "list-units", "--state=activating", "--plain", "--no-legend", request["jobs"])
+    for job in (line.split()[0] for line in lines.splitlines()):
+        if not fnmatch(job, request["except"]):
+            raise RefusedError(f"{job} is running, and the fault would make it fail")
 
 
 def idle_job(request: Request) -> str:

@@ -9,6 +9,7 @@ from pathlib import Path
 
 import pytest
 
+from cluster_cli.operations.drills.undo import ACCOUNT
 from cluster_node.drill.verdict import OK
 
 from .conftest import Stack, running
@@ -67,15 +68,19 @@ def shop(lab: Stack, tmp_path_factory: pytest.TempPathFactory) -> MysqlShop:
 
 
 def test_a_drill_restores_deleted_rows(backups: Backups) -> None:
+    """The binary logs also have the statements that created the account of the drill."""
     wait_for("a full backup", lambda: backups.ids("full"), PATIENCE, every=1)
     meet_the_objectives(drill(backups.stack, "backup/main/rows-deleted", "--force"))
 
 
 def test_a_drill_blocks_logins_until_the_replica_is_back(lab: Stack) -> None:
-    with injected(lab, "database/main/logins-blocked", lab.status()["databases"]["main"]["primary"]):
-        login = "timeout 3 mysql --no-defaults -e 'SELECT 1' >/dev/null; echo $?"
-        wait_for("a login to hang", lambda: "124\n" in [lab.on(node, login) for node in NODES], 20, every=0.5)
-    end_and_lose_nothing(lab, "database/main/logins-blocked")
+    name, primary = "database/main/logins-blocked", lab.status()["databases"]["main"]["primary"]
+    lab.on(primary, f"mysql -e 'CREATE USER {ACCOUNT}'")  # as a drill does
+    with injected(lab, name, primary):
+        assert lab.on(primary, "timeout 5 mysql -e 'SELECT 1'; echo $?").strip() == "124"
+    end_and_lose_nothing(lab, name)
+    [row] = drill(lab, name, "--force", "--node", min(set(NODES) - {primary})).json["drills"]
+    assert "only the primary" in row["impossible"]
 
 
 def test_a_primary_is_restored_and_the_restore_undone(shop: MysqlShop, backups: Backups) -> None:

@@ -28,6 +28,7 @@ load_balancers:
 web: {shop: {nodes: [db1, db2, db3]}}
 databases: {main: {mode: replication, nodes: [db1, db2, db3], through: edge}}
 """
+WRITABLE_FOR_A_MOMENT = 'mariadb -e "SET GLOBAL read_only = 0; DO SLEEP(3); SET GLOBAL read_only = 1"'
 
 
 @pytest.fixture(scope="module")
@@ -42,6 +43,14 @@ def shop(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Stack]:
 )
 def test_the_primary_returns_and_loses_no_write(shop: Stack, fault: str) -> None:
     end_and_lose_nothing(shop, f"database/main/{fault}")
+
+
+def test_a_second_writable_node_fails_a_drill(shop: Stack) -> None:
+    shop.settle()
+    replica = min(shop.status()["databases"]["main"]["replicas"])
+    shop.on(replica, f"systemd-run --on-active=25 --timer-property=AccuracySec=1s sh -c '{WRITABLE_FOR_A_MOMENT}'")
+    [row] = drill(shop, "web/shop/process-stopped", "--seconds", "40").json["drills"]
+    assert any("two nodes accepted writes" in reason for reason in row["reasons"]), row["reasons"]
 
 
 def test_clients_reject_the_expired_certificate_of_a_frontend(shop: Stack) -> None:

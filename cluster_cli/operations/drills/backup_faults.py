@@ -3,6 +3,7 @@
 import re
 from collections.abc import Callable
 from dataclasses import replace
+from secrets import token_hex
 
 from cluster_cli.contract.drills import DrillTarget
 from cluster_cli.operations.drills.fault import NONSENSE, ROWS_DELETED, Fault, Request, Victim, full_disk, several
@@ -11,6 +12,7 @@ from cluster_cli.operations.drills.web_clients import root_certificate
 SETTINGS = "/etc/cluster/backup.json"
 UNKNOWN_ACCESS_KEY = "[default]\naws_access_key_id = cluster-drill\naws_secret_access_key = cluster-drill\n"
 MISSING = "cluster-drill-missing"
+ALL_JOBS, FREQUENT_JOBS = "cluster-backup@*", "cluster-backup@binlogs:*"
 
 
 def failing(
@@ -48,7 +50,7 @@ def without_bucket(victim: Victim) -> Request:
     """Return the change that gives a backup the name of a bucket that does not exist."""
     s3 = victim.host.vars["backup_s3"]
     before = f'("bucket": "|"s3:{re.escape(s3["endpoint"])}/){re.escape(s3["bucket"])}'
-    return {"path": SETTINGS, "edit": [before, rf"\g<1>{MISSING}"]}
+    return {"path": SETTINGS, "edit": [before, rf"\g<1>{MISSING}-{token_hex(8)}"]}
 
 
 def with_empty_bucket(_: Victim) -> Request:
@@ -57,8 +59,12 @@ def with_empty_bucket(_: Victim) -> Request:
 
 
 def full_repository(victim: Victim) -> Request:
-    """Return the request to fill the disk of the repository, and to start a backup."""
-    return several({"fault": "fill", "path": repository(victim)}, {"fault": "job", "units": [victim.target.job]})
+    """Return the request to fill the disk of the repository and start a backup, unless one is running."""
+    return several(
+        {"fault": "idle", "jobs": ALL_JOBS, "except": FREQUENT_JOBS},
+        {"fault": "fill", "path": repository(victim)},
+        {"fault": "job", "units": [victim.target.job]},
+    )
 
 
 BACKUP_FAULTS = (

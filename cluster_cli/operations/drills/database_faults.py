@@ -17,7 +17,11 @@ def blocked_logins(victim: Victim) -> Request:
     """Return the request to change the test account on a primary that reaches no replica."""
     change = ON_WRITER.format(client=CLIENTS[victim.target.unit], sql=f"ALTER USER {ACCOUNT} ACCOUNT UNLOCK")
     replicas = victim.addresses(set(victim.target.nodes) - {victim.host.name})
-    return several({"fault": "cut", "from": replicas}, {"fault": "command", "words": ["sh", "-c", change]})
+    otherwise = "the change of the account did not wait for a replica; only the primary can have this fault"
+    return several(
+        {"fault": "cut", "from": replicas},
+        {"fault": "hang", "words": ["sh", "-c", change], "otherwise": otherwise},
+    )
 
 
 DATABASE_FAULTS = (
@@ -25,7 +29,7 @@ DATABASE_FAULTS = (
         "data-lost",
         "{unit} on {node} starts without its data, and later with outdated data",
         lambda victim: hidden_data("empty", victim),
-        applies=lambda target: target.copies_data,
+        applies=lambda target: target.copies_data and target.self_contained,
         needs_force="the node copies all data from another node into its memory",
         only_this_service=True,
         needs_copy=True,
@@ -35,7 +39,7 @@ DATABASE_FAULTS = (
         "data-corrupted",
         "{unit} on {node} crashes, and finds its files corrupted",
         lambda victim: hidden_data("corrupt", victim),
-        applies=lambda target: target.kind == "database",
+        applies=lambda target: target.self_contained,
         needs_force="corrupted copies hide the real files of the server until the fault ends",
         only_this_service=True,
         clients_continue=True,

@@ -16,11 +16,13 @@ from cluster_cli.operations.backups.one_table import sql_client
 from cluster_cli.operations.backups.restoring import RestoreRequest, node_request, restore_to_scratch
 from cluster_cli.operations.backups.statement_search import statements
 from cluster_cli.operations.drills.catalogue import Drill
-from cluster_cli.operations.drills.fault import Victim
+from cluster_cli.operations.drills.database_clients import PREFIX
+from cluster_cli.operations.drills.fault import ROWS_DELETED, Victim
 from cluster_cli.operations.drills.guard import Guard
 from cluster_cli.operations.drills.node_fault import FaultError, ImpossibleError
 from cluster_cli.operations.drills.undo import SCHEMA
 from cluster_cli.runs.run import Run
+from cluster_cli.topology.site_pairs import first_site
 from cluster_node.backup.restored_files import directory_of
 from cluster_node.drill.rows import TABLE
 
@@ -30,6 +32,12 @@ SEARCH_SECONDS = 600  # the search begins this long before the statement, becaus
 def database_of(target: DrillTarget) -> str:
     """Return the name of the database whose backups are the target."""
     return target.name.partition("/")[2]
+
+
+def client_of(run: Run, drill: Drill) -> str:
+    """Return the name of the test client whose rows a drill deletes, or "" if it deletes none."""
+    deletes = drill.fault.name == ROWS_DELETED
+    return PREFIX + first_site(run.workspace.topology, database_of(drill.target)) if deletes else ""
 
 
 def mark(began: float) -> str:

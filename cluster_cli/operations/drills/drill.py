@@ -11,8 +11,7 @@ from cluster_cli.operations.drills.cache_clients import cache_clients
 from cluster_cli.operations.drills.catalogue import Drill
 from cluster_cli.operations.drills.cause import Settings, cause
 from cluster_cli.operations.drills.clients import Clients
-from cluster_cli.operations.drills.database_clients import PREFIX, database_clients, rows_on_nodes
-from cluster_cli.operations.drills.fault import ROWS_DELETED
+from cluster_cli.operations.drills.database_clients import database_clients, rows_on_nodes
 from cluster_cli.operations.drills.guard import Guard, sentence
 from cluster_cli.operations.drills.job import job_problems, unnoticed_fault
 from cluster_cli.operations.drills.judge import Observed, failed_checks, judged
@@ -25,7 +24,6 @@ from cluster_cli.operations.drills.web_clients import web_clients
 from cluster_cli.operations.drills.writers import all_writers
 from cluster_cli.operations.status.gather import gather
 from cluster_cli.runs.run import Run
-from cluster_cli.topology.site_pairs import first_site
 
 BEFORE_SECONDS = 1.0  # how long the clients run before the fault
 # How long the cluster may take to become healthy again by itself. A real machine that lost power needs minutes to
@@ -67,7 +65,7 @@ def not_caused(run: Run, drill: Drill, guard: Guard, error: FaultError, *, is_la
 
 def observe(run: Run, drill: Drill, guard: Guard, settings: Settings) -> Observed:
     """Inject the fault while clients work, and wait until the cluster is healthy again."""
-    workspace, deletes = run.workspace, drill.fault.name == ROWS_DELETED
+    workspace, emptied = run.workspace, deleted_rows.client_of(run, drill)
     with database_clients(workspace, guard) as databases:
         caches = list(cache_clients(workspace))
         request = {"web": list(web_clients(workspace)), "database": databases, "cache": caches}
@@ -78,6 +76,9 @@ def observe(run: Run, drill: Drill, guard: Guard, settings: Settings) -> Observe
             log_clients(workspace, drill.target) as records,
         ):
             unmeasured = idle_clients(clients)
+            if emptied in unmeasured:
+                why = f"{emptied} gets no test rows from here; run the clients on a node: --clients-on NODE"
+                raise ImpossibleError("the fault could not be injected", where=drill.target.nodes[0], why=why)
             time.sleep(BEFORE_SECONDS)
             nodes, began, ended = cause(run, drill, guard, settings)
             text = f"the fault has ended after {ended - began:.0f} s; waiting until the cluster is healthy"
@@ -88,17 +89,18 @@ def observe(run: Run, drill: Drill, guard: Guard, settings: Settings) -> Observe
         rows = records_on_receivers(workspace, records)
         clients.include(records)
         for name in (each["name"] for each in databases):
-            found = rows_on_nodes(workspace, name, clients.acknowledged(name, since=ended if deletes else 0))
+            found = rows_on_nodes(
+                workspace, name, clients.acknowledged(name, since=ended if name == emptied else 0)
+            )
             rows[name] = [numbers for numbers in found.values() if numbers is not None]
             if unread := ", ".join(node for node, numbers in found.items() if numbers is None):
                 failed.append(f"{name}: the test rows on {unread} cannot be read, so writes may be lost")
         rows |= {each["name"]: [clients.kept(each["name"])] for each in caches}
     failures = [problem for each in writers for problem in each.problems()]
-    if deletes:
-        client = PREFIX + first_site(workspace.topology, deleted_rows.database_of(drill.target))
+    if emptied:
         try:
             restored = deleted_rows.restored(run, drill, guard, host, began)
-            rows[client] = [numbers | restored for numbers in rows[client]]
+            rows[emptied] = [numbers | restored for numbers in rows[emptied]]
         except ClusterError as error:
             failures.append(sentence(error))
     problems += [*failed, *guard.new_failures()]

@@ -7,11 +7,12 @@ from cluster_cli.topology.logs import LOGS_PORT
 CONFIGURATION = "/etc/cluster/logs/sender.conf"
 RECEIVERS_DOWN = {"fault": "cut", "peer_port": LOGS_PORT}
 SHORT_QUEUE = 50  # records; the test client writes these in less than 3 s
+QUEUE_SIZE = r'(queue\.filename="logs_[^"]*" queue\.size=")\d+'  # not that of the security logs
 BACKLOG_SECONDS = 2
 # The unit gets a lower rate limit than usual, so that fewer useless records reach the receivers.
 FLOOD = (
-    "systemd-run --quiet --collect --unit=cluster-drill-flood --property=LogRateLimitBurst=500 "
-    "seq --format=flood-of-a-drill-%g 100000"
+    "systemd-run --quiet --collect --wait --unit=cluster-drill-flood --property=LogRateLimitBurst=500 "
+    "--property=LogRateLimitIntervalSec=30s seq --format=flood-of-a-drill-%g 100000"
 )
 
 
@@ -38,7 +39,7 @@ LOG_FAULTS = (
     sender_fault(
         "queue-full",
         f"{{unit}} on {{node}} reaches no receiver, and its queues hold only {SHORT_QUEUE} records",
-        several(RECEIVERS_DOWN, edited(r'queue\.size="\d+"', f'queue.size="{SHORT_QUEUE}"')),
+        several(RECEIVERS_DOWN, edited(QUEUE_SIZE, rf"\g<1>{SHORT_QUEUE}")),
         "the receivers never get most of the node's logs from the time of the fault",
     ),
     sender_fault(
@@ -56,7 +57,7 @@ LOG_FAULTS = (
     sender_fault(
         "log-flood",
         "a service on {node} exceeds the rate limit of journald",
-        {"fault": "command", "words": FLOOD.split()},
+        {"fault": "run", "words": FLOOD.split()},
         "a few thousand useless records stay in the logs",
     ),
 )

@@ -17,12 +17,14 @@ class Sample(NamedTuple):
         ended: The Unix time after the queries.
         yes: Whether the server accepted writes.
         source: The address from which it replicated, or "".
+        alone: Whether it committed without waiting for a replica.
     """
 
     began: float
     ended: float
     yes: bool
     source: str
+    alone: bool = False
 
 
 def two_writers(samples: Mapping[str, list[Sample]], addresses: Mapping[str, str] | None) -> float:
@@ -36,9 +38,8 @@ def two_writers(samples: Mapping[str, list[Sample]], addresses: Mapping[str, str
     accepted = {node: spans(rows, lambda row: row.yes) for node, rows in samples.items()}
     for node, address in (addresses or {}).items():
         others = (rows for name, rows in samples.items() if name != node)
-        accepted[node] = common(
-            accepted[node], union(spans(rows, partial(replicates, address)) for rows in others)
-        )
+        followed = (spans(rows, partial(replicates, address)) for rows in others)
+        accepted[node] = common(accepted[node], union([spans(samples[node], lambda row: row.alone), *followed]))
     return sum(
         end - begin for one, other in combinations(accepted.values(), 2) for begin, end in common(one, other)
     )
@@ -59,13 +60,14 @@ def spans(samples: list[Sample], true: Callable[[Sample], bool]) -> Spans:
 
 
 def common(one: Spans, other: Spans) -> Spans:
-    """Return the overlaps of two lists of spans."""
-    return [
-        (max(begin, first), min(end, last))
-        for begin, end in one
-        for first, last in other
-        if max(begin, first) < min(end, last)
-    ]
+    """Return the overlaps of two sorted lists of spans. Within each list, no spans overlap."""
+    found, i, j = [], 0, 0
+    while i < len(one) and j < len(other):
+        begin, end = max(one[i][0], other[j][0]), min(one[i][1], other[j][1])
+        if begin < end:
+            found.append((begin, end))
+        i, j = (i + 1, j) if one[i][1] == end else (i, j + 1)
+    return found
 
 
 def union(many: Iterable[Spans]) -> Spans:

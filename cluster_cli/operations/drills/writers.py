@@ -18,15 +18,21 @@ from cluster_node.base import mysql
 from cluster_node.drill import writable
 
 PROGRAM = sessions.importing(mysql, Path(writable.__file__).read_text("utf-8") + "\n\nmain()\n")
-# A disconnected primary still counts its replicas for a while, so no write may be waiting for a replica either.
-HAS_REPLICA = (
-    "SELECT @@read_only = 0 AND VARIABLE_VALUE > 0 AND NOT EXISTS (SELECT 1 FROM information_schema.processlist "
-    "WHERE state LIKE 'Waiting for semi-sync ACK%' AND time > 1) FROM {}.global_status WHERE VARIABLE_NAME = '{}'"
+# A server that does not wait for replicas accepts writes alone. A disconnected primary still counts its replicas
+# for a while, so no write may be waiting for a replica either.
+QUESTION = (
+    "SELECT @@read_only = 0 AND (NOT @@rpl_semi_sync_{role}_enabled OR VARIABLE_VALUE > 0 AND NOT EXISTS "
+    "(SELECT 1 FROM information_schema.processlist WHERE state LIKE 'Waiting for semi-sync ACK%' AND time > 1)) "
+    "AS accepts, NOT @@rpl_semi_sync_{role}_enabled AS alone "
+    "FROM {schema}.global_status WHERE VARIABLE_NAME = 'Rpl_semi_sync_{role}_clients'"
 )
 QUESTIONS = {
-    "mariadb": HAS_REPLICA.format("information_schema", "rpl_semi_sync_master_clients"),
-    "mysql": HAS_REPLICA.format("performance_schema", "Rpl_semi_sync_source_clients"),
+    "mariadb": QUESTION.format(schema="information_schema", role="master"),
+    "mysql": QUESTION.format(schema="performance_schema", role="source"),
 }
+# Not super_read_only: it is off during a clone, although only root can write then. offline_mode keeps writes away
+# from a new group, where they could hang, but it does not stop root.
+GROUP_QUESTION = "SELECT @@read_only = 0 AND @@offline_mode = 0 AS accepts, 0 AS alone"
 SOURCES = {"mariadb": "SHOW SLAVE STATUS", "mysql": "SHOW REPLICA STATUS"}
 Connect = Callable[[Host, Sequence[str]], Sequence[str]]
 
@@ -40,9 +46,7 @@ def statements(mode: str, engine: str, table: str) -> dict[str, str]:
     if mode == "replication":
         return {"question": QUESTIONS[engine], "write": "", "source": SOURCES[engine]}
     if mode == "group_replication":
-        # Not super_read_only: it is off during a clone, although only root can write then.
-        write = f"REPLACE INTO {table} VALUES (1, NOW(6))"
-        return {"question": "SELECT @@read_only = 0", "write": write, "source": ""}
+        return {"question": GROUP_QUESTION, "write": f"REPLACE INTO {table} VALUES (1, NOW(6))", "source": ""}
     return {}
 
 
@@ -63,7 +67,7 @@ class Writers(Feeds):
 
     def samples(self, node: str) -> list[Sample]:
         """Return the samples of a node, in order."""
-        return [Sample(at - seconds, at, yes, source) for at, (seconds, yes, source) in self.reports(node)]
+        return [Sample(at - seconds, at, *answer) for at, (seconds, *answer) in self.reports(node)]
 
     def overlap(self) -> float:
         """Return for how many seconds two nodes accepted writes at the same time."""
@@ -73,7 +77,9 @@ class Writers(Feeds):
         """Yield why the samples fail a drill."""
         if seconds := self.overlap():
             yield f"database {self.name}: two nodes accepted writes at the same time, for {seconds:.2f} s"
-        if self.commands and not any(sample.yes for node in self.commands for sample in self.samples(node)):
+        if silent := ", ".join(node for node in self.commands if not self.samples(node)):
+            yield f"database {self.name}: it is unknown whether {silent} accepted writes, because no samples came"
+        elif self.commands and not any(sample.yes for node in self.commands for sample in self.samples(node)):
             yield f"database {self.name}: no sample shows a node that accepts writes, so two might have done so"
 
 

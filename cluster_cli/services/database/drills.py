@@ -1,5 +1,6 @@
 """The databases as targets of `cluster drill`."""
 
+import re
 from collections.abc import Iterator
 
 from cluster_cli.contract.drills import MAJORITY, DrillTarget, too_few
@@ -11,6 +12,7 @@ from cluster_cli.topology.model import Topology
 
 DATA = "/var/lib/mysql"
 FILES = {"mariadb": "/etc/mysql/mariadb.cnf", "mysql": "/etc/mysql/my.cnf"}
+ELSEWHERE = re.compile(r"innodb[_-][\w-]*(dir|file[_-]path)", re.IGNORECASE)  # settings that move files from DATA
 UNNOTICED = "the group does not notice that clients cannot reach its primary, so no other node would take over"
 
 
@@ -26,6 +28,7 @@ def drills(topology: Topology) -> Iterator[DrillTarget]:
             needs_force=needs_force(database),
             not_survived={"port-blocked": UNNOTICED} if database.mode == "group_replication" else {},
             data=DATA,
+            self_contained=not ELSEWHERE.search(f"{list(database.settings)} {database.my_cnf}"),
             copies_data=database.mode == "galera" and len(groups[0].nodes) >= MAJORITY,
             relays_messages=database.mode == "galera" and len(database.voters) >= MAJORITY,
             waits_for_replica=database.mode == "replication",

@@ -38,6 +38,15 @@ def test_a_running_backup_is_left_alone(node):
     assert node.verbs == []
 
 
+def test_a_disk_is_not_filled_under_a_running_backup(monkeypatch):
+    request, lines = {"jobs": "backup@*", "except": "backup@binlogs:*"}, ["backup@binlogs:main.service loaded"]
+    monkeypatch.setattr(jobs, "run", lambda *_: "\n".join(lines))
+    jobs.refuse_running(request)
+    lines.append("backup@prove:main.service loaded")
+    with pytest.raises(RefusedError, match="backup@prove:main"):
+        jobs.refuse_running(request)
+
+
 def test_a_file_without_the_setting_to_edit_is_refused(node, tmp_path):
     with pytest.raises(RefusedError, match="lacks the setting"):
         jobs.run_changed({**node.request, "edit": ["missing", "other"]})

@@ -94,6 +94,11 @@ def test_corrupted_data_needs_a_takeover_only_where_the_nodes_elect_a_writer() -
     assert [(bool(drill.needs_force), drill.survivable) for drill in found] == [(True, True), (True, False)]
 
 
+def test_data_is_not_hidden_if_some_of_it_is_elsewhere() -> None:
+    found = known(TOPOLOGY.replace("through: edge", "through: edge, settings: {innodb_undo_directory: /undo}"))
+    assert not [drill for drill in found if drill.fault.name.startswith("data-")]
+
+
 def test_stopping_all_log_receivers_needs_no_force() -> None:
     found = {drill.name: drill.needs_force for drill in known(f"{TOPOLOGY}logs: {{nodes: [lb1]}}")}
     assert found["logs/receivers/process-stopped"] == ""

@@ -40,6 +40,11 @@ def test_a_primary_without_replicas_counts_as_no_writer() -> None:
     assert two_writers(samples, AT) > 3
 
 
+def test_a_writable_replica_needs_no_replica_of_its_own() -> None:
+    replica = [sample._replace(alone=True) for sample in steadily(0, 6, yes=True, source="a1")]
+    assert two_writers({"db1": steadily(0, 6, yes=True), "db2": replica, "db3": []}, AT) > 5
+
+
 @pytest.mark.parametrize(
     ("many", "one"),
     [

@@ -12,7 +12,7 @@ from cluster_cli.operations.drills.writers import Writers
 NODE = """
 import json, select, sys, time
 while not select.select([sys.stdin], [], [], 0.02)[0]:
-    print(json.dumps([time.monotonic() + {shift}, [0.001, {accepts}, ""]]), flush=True)
+    print(json.dumps([time.monotonic() + {shift}, [0.001, {accepts}, "", False]]), flush=True)
 """
 
 
