@@ -1,4 +1,4 @@
-"""The faults in which a log sender can lose records. docs/how-to/logs.md says which records are lost."""
+"""The faults that only a log sender can have. docs/how-to/logs.md says which of them lose records."""
 
 from cluster_cli.operations.drills.fault import RESTART, Fault, Request, several
 from cluster_cli.services.logs.service import SENDER
@@ -22,7 +22,7 @@ def edited(pattern: str, replacement: str) -> Request:
     return {"fault": "replace", "edits": edits, "units": [SENDER], "then": [*RESTART, SENDER]}
 
 
-def sender_fault(name: str, what: str, request: Request, needs_force: str) -> Fault:
+def sender_fault(name: str, what: str, request: Request, needs_force: str = "") -> Fault:
     """Return a fault of the log sender."""
     return Fault(
         name,
@@ -46,7 +46,6 @@ LOG_FAULTS = (
         "stopped-with-backlog",
         "{unit} on {node} is stopped while it reaches no receiver",
         several(RECEIVERS_DOWN, {"fault": "wait", "pause": BACKLOG_SECONDS}, {"fault": "stop", "units": [SENDER]}),
-        "a few of the node's records can be lost",
     ),
     sender_fault(
         "receivers-untrusted",
