@@ -1,5 +1,6 @@
 """Faults of a job, such as a backup. Each request names the job's unit in the list `units`."""
 
+import fcntl
 import os
 import time
 from collections.abc import Iterator, Mapping
@@ -75,12 +76,17 @@ def refuse_running(request: Request) -> None:
     lines = run("systemctl", "list-units", "--state=activating", "--plain", "--no-legend", request["jobs"])
     for job in (line.split()[0] for line in lines.splitlines()):
         if not fnmatch(job, request["except"]):
-            raise RefusedError(f"{job} is running, and the fault would make it fail")
+            raise RefusedError(f"{job} is running; repeat the drill when it has ended")
 
 
 def idle_job(request: Request) -> str:
-    """Return the unit of the job. Raises RefusedError if it is running."""
+    """Return the unit of the job. Raises RefusedError if it is running, or if request["lock"] is held."""
     job: str = request["units"][0]
     if systemctl("show", "--property=ActiveState", "--value", job).stdout.strip() == "activating":
         raise RefusedError(f"{job} is running, and a drill does not end it")
+    try:
+        with suppress(FileNotFoundError), open(request["lock"], "rb") as lock:
+            fcntl.flock(lock, fcntl.LOCK_SH | fcntl.LOCK_NB)
+    except BlockingIOError as error:
+        raise RefusedError("another backup is running; repeat the drill when it has ended") from error
     return job

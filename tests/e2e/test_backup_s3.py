@@ -184,8 +184,9 @@ def test_backups_are_stored_in_the_bucket(shop: Shop, site: Site) -> None:
         ("empty", "where there was one: was it removed?"),
     ],
 )
-def test_the_drills_of_a_bucket_pass(lab: Stack, fault: str, error: str) -> None:
+def test_the_drills_of_a_bucket_pass(lab: Stack, site: Site, fault: str, error: str) -> None:
     """Each drill takes about a minute."""
+    wait_for("a full backup", lambda: site.backups.ids("full"), PATIENCE, every=1)
     since = int(time.time())
     meet_the_objectives(drill(lab, f"backup/main/bucket-{fault}"))
     assert error in lab.on("bak1", f"journalctl -o cat --since @{since} -u cluster-backup@incremental:main")

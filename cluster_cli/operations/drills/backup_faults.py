@@ -8,11 +8,18 @@ from secrets import token_hex
 from cluster_cli.contract.drills import DrillTarget
 from cluster_cli.operations.drills.fault import NONSENSE, ROWS_DELETED, Fault, Request, Victim, full_disk, several
 from cluster_cli.operations.drills.web_clients import root_certificate
+from cluster_node.backup.settings import LOCKS
 
 SETTINGS = "/etc/cluster/backup.json"
 UNKNOWN_ACCESS_KEY = "[default]\naws_access_key_id = cluster-drill\naws_secret_access_key = cluster-drill\n"
 MISSING = "cluster-drill-missing"
 ALL_JOBS, FREQUENT_JOBS = "cluster-backup@*", "cluster-backup@binlogs:*"
+
+
+def one_backup(victim: Victim, request: Request) -> Request:
+    """Add the job of the backup to a request, and the lock that the job shares with other backups."""
+    name = victim.target.name.partition("/")[2]
+    return {**request, "units": [victim.target.job], "lock": f"{LOCKS}/copy-{name}"}
 
 
 def failing(
@@ -22,7 +29,7 @@ def failing(
     return Fault(
         name,
         f"a backup on {{node}} {what}, and is then repeated",
-        lambda victim: {"fault": "job", "units": [victim.target.job], **change(victim)},
+        lambda victim: one_backup(victim, {"fault": "job", **change(victim)}),
         applies,
         only_this_service=True,
         fails_job=True,
@@ -63,7 +70,7 @@ def full_repository(victim: Victim) -> Request:
     return several(
         {"fault": "idle", "jobs": ALL_JOBS, "except": FREQUENT_JOBS},
         {"fault": "fill", "path": repository(victim)},
-        {"fault": "job", "units": [victim.target.job]},
+        one_backup(victim, {"fault": "job"}),
     )
 
 
@@ -71,7 +78,7 @@ BACKUP_FAULTS = (
     Fault(
         "backup-killed",
         "a backup on {node} is killed, and then repeated",
-        lambda victim: {"fault": "interrupt", "units": [victim.target.job]},
+        lambda victim: one_backup(victim, {"fault": "interrupt"}),
         applies=lambda target: target.job,
         only_this_service=True,
         repeats_job=True,

@@ -1,5 +1,6 @@
 """Only the job of a drill sees the wrong file, and a backup that was already running is never stopped."""
 
+import fcntl
 from types import SimpleNamespace
 
 import pytest
@@ -11,7 +12,12 @@ from cluster_node.drill import jobs
 @pytest.fixture
 def node(tmp_path, monkeypatch):
     found = SimpleNamespace(state="inactive", verbs=[])
-    found.request = {"units": ["backup"], "path": str(tmp_path / "key"), "text": "wrong"}
+    found.request = {
+        "units": ["backup"],
+        "path": str(tmp_path / "key"),
+        "text": "wrong",
+        "lock": tmp_path / "lock",
+    }
     (tmp_path / "key").write_text("real")
     monkeypatch.setattr(jobs, "DROP_IN", f"{tmp_path}/{{job}}.d/drill.conf")
     monkeypatch.setattr(jobs.files, "FOLDER", str(tmp_path / "files"))
@@ -35,6 +41,14 @@ def test_a_running_backup_is_left_alone(node):
     with pytest.raises(RefusedError, match="is running"):
         jobs.run_changed(node.request)
     jobs.run_unchanged(node.request)
+    assert node.verbs == []
+
+
+def test_a_job_that_would_only_find_its_lock_held_is_refused(node):
+    with node.request["lock"].open("w") as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        with pytest.raises(RefusedError, match="another backup is running"):
+            jobs.run_changed(node.request)
     assert node.verbs == []
 
 
