@@ -2,6 +2,7 @@
 
 import statistics
 import time
+from contextlib import ExitStack
 
 import pytest
 
@@ -26,9 +27,9 @@ def test_virtual_ip_survives_the_death_of_its_holder(stack: Stack) -> None:
 
 def test_the_virtual_ip_leaves_a_stopped_balancer(stack: Stack) -> None:
     stack.settle()
-    holder = stack.holder(VIP)
-    gap = silence(VIP, lambda: stack.on(holder, "systemctl stop haproxy"))
-    stack.on(holder, "systemctl start haproxy")
+    stopped = injected(stack, "load-balancer/edge/process-stopped", stack.holder(VIP))
+    with ExitStack() as faults:
+        gap = silence(VIP, lambda: faults.enter_context(stopped))
     print(f"haproxy stopped: silent for {gap * 1000:.0f} ms")
     assert gap < FAILOVER_SECONDS
 

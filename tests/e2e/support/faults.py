@@ -73,8 +73,8 @@ def silences(addresses: Sequence[str], fault: Callable[[], object]) -> list[floa
         wait_for("first answers", lambda: all(good.values()), 5)
         began = time.monotonic()
         fault()
-        names = " and ".join(addresses)
-        wait_for(f"{names} to answer again", lambda: all(each[-1] > began + 0.5 for each in good.values()), 10)
+        names, later = " and ".join(addresses), time.monotonic() + 0.2
+        wait_for(f"{names} to answer again", lambda: all(each[-1] > later for each in good.values()), 10)
     since = ([began, *(at for at in moments if at > began)] for moments in good.values())
     return [max(after - before for before, after in pairwise(moments)) for moments in since]
 
