@@ -17,7 +17,7 @@ def command() -> None:
     cluster backup run main -C shop            incremental backup of one database
     cluster backup verify main -C shop         check the repository, and restore the newest backup as a test
     cluster backup dump main --into . -C shop  SQL dump in a file on this machine
-    cluster backup keys --print -C shop        keys and commands to restore the data without this machine
+    cluster backup keys --print -C shop        keys and commands for a restore if this machine is lost
     """
 
 
@@ -148,7 +148,7 @@ def dump(
 )
 @click.pass_context
 def keys(context: click.Context, cluster: Path, confirmed: bool, target: Path | None, saved: Path | None) -> None:
-    """Print the keys and commands to restore the data without this machine, and even without this tool.
+    """Print the keys and commands that restore the data if this machine is lost, even without this tool.
 
     The output is called the recovery sheet. It has the addresses of the backup
     repositories, their keys, and the key that decrypts the backup of the topology and the

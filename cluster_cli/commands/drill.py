@@ -35,8 +35,8 @@ USUAL, LONGEST = 15, 45  # duration of a fault in seconds; it ends within a minu
     "--seconds",
     metavar="SECONDS",
     type=click.IntRange(5, LONGEST),
-    help="Duration of each fault. Default: 15, or longer if `slo.outage` is longer, if monitoring needs more time "
-    "to notice the fault, or if a node must copy its data.",
+    help="Duration of each fault. Default: 15. The default is raised when `slo.outage` exceeds it, when "
+    "monitoring needs more time to notice the fault, or when a node must copy its data.",
 )
 @click.option(
     "-n",
@@ -85,7 +85,7 @@ def command(
     the drills produced a result.
 
     Outside a lab, you must type the cluster's name to confirm. During the maintenance window
-    (`slo.drills` in the topology), only drills with --force need this confirmation.
+    (`slo.drills` in the topology), this confirmation is skipped unless you use --force.
 
     \b
     cluster drill -C shop                              list the drills

@@ -18,7 +18,7 @@ Function = TypeVar("Function", bound=Callable[..., Any])
 LAB = Path("inventories/lab")
 VARIABLE = "CLUSTER_TOPOLOGY"
 DEFAULT = f"Default: ${VARIABLE}, otherwise ./topology.yml, otherwise ./inventories/lab/topology.yml."
-# Keys of a context's meta: the cluster that was given with -C, and the one that was given before a subcommand.
+# Keys in `context.meta`: the value of the command's own -C, and the value of its group's -C.
 FROM_OPTION, FROM_GROUP = f"{__name__}.option", f"{__name__}.noun"
 
 
@@ -46,7 +46,7 @@ class StageChoice(LazyChoice):
 
 
 class RenamedOption(click.Option):
-    """An option whose last name is kept for compatibility with earlier versions. The help omits that name."""
+    """An option with an old alias, which is listed last and kept for compatibility. The help omits that name."""
 
     def get_help_record(self, ctx: click.Context) -> tuple[str, str] | None:
         """Return the names and the description."""
@@ -132,7 +132,7 @@ def store_option(context: click.Context, _parameter: click.Parameter, value: str
 
 
 def store_format(context: click.Context, _parameter: click.Parameter, value: str) -> str:
-    """Tell the error printer that the output is for a script."""
+    """Tell the error printer whether the output format is JSON."""
     context.find_root().obj.json = value == "json"
     return value
 

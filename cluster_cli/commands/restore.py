@@ -105,8 +105,8 @@ def command(
     secrets, give the word `cluster` as DATABASE.
 
     --at gives the point in time: a date and time, or a GTID position (for MySQL, a
-    GTID set as in `@@gtid_executed`). With --before-query, the point in time is just before
-    the statement that matches a regular expression; case does not matter. Exactly one
+    GTID set as in `@@gtid_executed`). Alternatively, `--before-query PATTERN` restores to just
+    before the statement that matches PATTERN, a case-insensitive regular expression. Exactly one
     statement must match: --dry-run lists all that do, with their times and positions.
 
     `--to scratch` creates a separate instance on the backup node, and does not change the
@@ -128,7 +128,7 @@ def command(
     --node restores one node of the running database, for example after its disk was
     lost or its data became corrupt. The node gets the latest backup and the binary logs,
     and then replicates the remaining changes from the other nodes, which stay in use. If
-    the node takes writes, first move them with `cluster switchover`. As with `--to cluster`,
+    the node takes writes, run `cluster switchover` first. As with `--to cluster`,
     you can repeat an interrupted command, and use --undo and --delete-previous.
 
     --table restores one table under the name `TABLE_restored_TIME`, without foreign keys and

@@ -1,4 +1,4 @@
-"""The results of programs on nodes that run one step and print JSON."""
+"""Read the result of a program that runs one step on a node and prints JSON."""
 
 import json
 from typing import Any

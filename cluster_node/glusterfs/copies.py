@@ -13,7 +13,7 @@ from cluster_node.glusterfs.volumes import volumes
 
 VOLUME_ID = "trusted.glusterfs.volume-id"  # an extended attribute that GlusterFS sets on each brick
 START_TIME_FIELD = 19  # in /proc/PID/stat, after the name of the program
-OPEN_SECONDS = 5.0  # with two sites, a brick starts read-only, and cluster-sites.service opens it within this time
+OPEN_SECONDS = 5.0  # with two sites, a brick starts read-only, and cluster-sites.service makes it writable by then
 
 
 def state(settings: Settings) -> dict[str, dict[str, Any]]:

@@ -121,4 +121,4 @@ class Cluster(Tool):
         call(BIN / "cluster", "up", self.folder, "--yes")
 
 
-TOOLS = (Cluster, Shell, Pyinfra, Playbook)  # the first one determines the content
+TOOLS = (Cluster, Shell, Pyinfra, Playbook)  # the others install what the first one has installed

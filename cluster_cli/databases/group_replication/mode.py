@@ -1,4 +1,4 @@
-"""How mode group_replication carries out the commands on a database."""
+"""The database commands, such as switchover and recover, for the mode `group_replication`."""
 
 from cluster_cli.databases.group_replication import readmit, recover, rejoin, switchover, writes
 from cluster_cli.databases.mode import Mode, Readmission, Recovery, Rejoin, Switchover, Writes

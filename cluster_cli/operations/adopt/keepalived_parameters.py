@@ -9,9 +9,9 @@ DEEPEST = 10  # levels of parameters within parameters
 
 
 def expanded(files: Mapping[str, str]) -> Iterator[tuple[str, list[tuple[int, str]]]]:
-    """Yield the path and the numbered lines of each file, without definitions. Unknown parameters stay.
+    """Yield each file's path and numbered lines, with known parameters replaced and their definitions removed.
 
-    A parameter has the value of its latest definition. One that is not defined yet can come from an included file.
+    A parameter has the value of its latest definition. If it has none yet, an included file can define it.
     """
     rows = {path: list(statements(text)) for path, text in files.items()}
     values = {name: text for each in rows.values() for _, name, text in each if name}

@@ -36,7 +36,7 @@ def effects(topology: Topology, document: Mapping[str, Any], node: str) -> Itera
     yield from (group.noticed[node] for group in members if node in group.noticed)
     for group in members:
         if len(group.nodes) > 1 and group.primary(document) == node:
-            yield f"the writes of {group.name} move to another node, and clients connect again"
+            yield f"another node takes over the writes to {group.name}, and clients reconnect"
     for group in members:
         for address in group.held(document, node):
             yield f"{address} moves to another node, which ends long-lived connections"

@@ -57,7 +57,7 @@ class Steps:
         }  # fmt: skip
 
     def note(self) -> None:
-        """Store the note on standard input."""
+        """Read the note from standard input, and store it."""
         text = json.dumps(json.load(sys.stdin)) + "\n"
         os.makedirs(os.path.dirname(NOTE), exist_ok=True)
         write_atomically(NOTE, text)
@@ -69,12 +69,12 @@ class Steps:
         missing = int(count) + MIN_FREE_BYTES - free
         if missing > 0:
             raise RefusedError(
-                f"{(missing >> 20) + 1} MB are missing for the restored data beside the current data: "
-                f"{int(count) >> 20} MB are needed, {free >> 20} MB are free for {incoming}"
+                f"free another {(missing >> 20) + 1} MB for {incoming}: the restored data needs "
+                f"{int(count) >> 20} MB and a reserve of {MIN_FREE_BYTES >> 20} MB, but {free >> 20} MB are free"
             )
 
     def receive(self) -> None:
-        """Unpack the tar on standard input. Run as the server's account, which cannot create device files."""
+        """Unpack a tar file from standard input. tar runs as the server's account, so it creates no devices."""
         folder, owner = self.data.beside("incoming"), pwd.getpwnam(ACCOUNT)
         shutil.rmtree(folder, ignore_errors=True)
         self.data.make_aside_folder()
@@ -113,7 +113,7 @@ class Steps:
             raise RefusedError(f"the start of the server cannot be prevented: its unit is {state}")
 
     def release(self) -> None:
-        """Allow the start of the server, and replication."""
+        """Allow the server to start and to replicate."""
         for path in self.engine.start_barriers():
             with suppress(FileNotFoundError):
                 os.unlink(path)
@@ -132,7 +132,7 @@ class Steps:
         return {"aside": self.data.undo()}
 
     def write_position(self) -> None:
-        """Write the position on standard input to files of the restored copy."""
+        """Read the position from standard input, and write it to files in the restored copy."""
         position, incoming = json.load(sys.stdin), self.data.beside("incoming")
         if not self.data.is_received(incoming):
             raise RefusedError("there is no complete restored copy")

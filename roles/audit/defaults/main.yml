@@ -7,7 +7,7 @@ audit_collectors: []
 audit_collects: false
 audit_senders: []
 audit_port: 6514
-# Directory with cert.pem and key.pem of this node, and the CA certificate that other nodes' certificates are checked against.
+# The first path is the directory with this node's cert.pem and key.pem. The second is the CA that signed the other nodes' certificates.
 audit_certificate: /etc/cluster/certificates/audit
 audit_authority: /etc/cluster/certificates/ca.pem
 # Days for which a collector keeps records.

@@ -12,7 +12,7 @@ keepalived_advert_ms: 100
 # Whether the node with the highest priority takes its address back when it is available again.
 keepalived_preempt: true
 
-# Whether this node should hold an address only if no other node can. If so, also give it the lowest priorities.
+# If true, this node holds an address only when no other node can. Also give such a node the lowest priorities.
 keepalived_drained: false
 
 # Whether advertisements are sent to each peer, instead of by multicast.
@@ -36,7 +36,7 @@ keepalived_servers_peers: []
 # for all nodes to notice that servers have failed.
 keepalived_servers_patience: 4
 
-# What cluster-vip-watch.service probes. meta/argument_specs.yml describes the fields. If empty, it is not installed.
+# What cluster-vip-watch.service probes. meta/argument_specs.yml describes the fields. Leave it empty to omit the service.
 keepalived_watch: {}
 
 # Additional blocks for the end of keepalived.conf.

@@ -82,5 +82,5 @@ def test_server_accepts_certificates_and_no_passwords(asked):
     assert asked["login"].methods == {"publickey"}
 
 
-def test_known_hosts_needs_no_host_keys(observed):
+def test_known_hosts_is_empty(observed):
     assert observed["pinned"].stdout == ""

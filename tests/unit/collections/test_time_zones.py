@@ -11,7 +11,7 @@ def zone(name: str) -> str:
     )
 
 
-def test_copies_and_leap_second_zones_are_left_out() -> None:
+def test_duplicate_zones_and_leap_second_zones_are_left_out() -> None:
     begin, end = "START TRANSACTION;\n", "COMMIT;\n"
     every = begin + zone("Asia/Tokyo") + zone("posix/Asia/Tokyo") + zone("UTC") + zone("right/UTC") + end
     assert without_unused(every) == begin + zone("Asia/Tokyo") + zone("UTC") + end

@@ -92,8 +92,8 @@ def test_effects_and_losses_are_listed_for_each_node() -> None:
         "lb1": ["10.89.44.100 moves to another node, which ends long-lived connections"],
         "web1": ["cache pages loses its content on web1", "the content of cache pages on web1"],
         "web2": ["cache pages loses its content on web2", "the content of cache pages on web2"],
-        "db1": ["the writes of main move to another node, and clients connect again"],
-        "s1": ["the writes of sessions move to another node, and clients connect again"],
+        "db1": ["another node takes over the writes to main, and clients reconnect"],
+        "s1": ["another node takes over the writes to sessions, and clients reconnect"],
         "ops": [
             "web server intern on ops is interrupted: no load balancer is in front of it",
             "the collected logs of all nodes",

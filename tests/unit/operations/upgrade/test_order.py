@@ -16,7 +16,7 @@ def test_effects_on_clients_are_listed() -> None:
     state = document()
     assert list(effects(TOPOLOGY, state, "web1")) == []
     assert list(effects(TOPOLOGY, state, "db1")) == [
-        "the writes of main move to another node, and clients connect again"
+        "another node takes over the writes to main, and clients reconnect"
     ]
     assert list(effects(TOPOLOGY, state, "lb1")) == [
         f"{ADDRESS} moves to another node, which ends long-lived connections"

@@ -240,7 +240,7 @@ def test_missing_space_is_reported_first(node: Steps, monkeypatch: pytest.Monkey
     usage = shutil.disk_usage(node.data.path)
     monkeypatch.setattr(shutil, "disk_usage", lambda _: usage._replace(free=300 << 20))
     node.room(str(40 << 20))
-    with pytest.raises(RefusedError, match="57 MB are missing for the restored data beside the current data"):
+    with pytest.raises(RefusedError, match="free another 57 MB"):
         node.room(str(100 << 20))
 
 
