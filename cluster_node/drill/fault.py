@@ -54,7 +54,7 @@ FAULTS: "dict[str, Fault]" = {
     "wait": Fault(lambda request: time.sleep(request["pause"]), nothing_to_undo),
     "idle": Fault(jobs.refuse_running, nothing_to_undo),
     "run": Fault(programs.finish, nothing_to_undo),
-    "hang": Fault(programs.hang, nothing_to_undo),
+    "hang": Fault(programs.hang, programs.restart_if_blocked),
     "freeze": Fault(units.signal("STOP"), units.resume),
     "kill": Fault(units.signal("KILL"), units.start),
     "interrupt": Fault(jobs.interrupt, units.start),

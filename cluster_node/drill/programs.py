@@ -4,10 +4,11 @@ import subprocess
 from collections.abc import Mapping
 from typing import Any
 
-from cluster_node.base.commands import run
+from cluster_node.base.commands import output, run
 from cluster_node.base.errors import RefusedError
+from cluster_node.drill import units
 
-HANG_SECONDS = 2
+HANG_SECONDS, PROBE_SECONDS = 2, 5
 
 
 def finish(request: Mapping[str, Any]) -> None:
@@ -23,3 +24,10 @@ def hang(request: Mapping[str, Any]) -> "subprocess.Popen[bytes]":
     except subprocess.TimeoutExpired:
         return process
     raise RefusedError(request["otherwise"])
+
+
+def restart_if_blocked(request: Mapping[str, Any]) -> None:
+    """Kill and start the server in request["units"], unless the command request["probe"] prints an answer."""
+    if not output(*request["probe"], seconds=PROBE_SECONDS):
+        units.halt(request)
+        units.start(request)

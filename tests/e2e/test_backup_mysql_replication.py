@@ -9,7 +9,6 @@ from pathlib import Path
 
 import pytest
 
-from cluster_cli.operations.drills.undo import ACCOUNT
 from cluster_node.drill.verdict import OK
 
 from .conftest import Stack, running
@@ -21,7 +20,6 @@ from .support.backup_shop import MysqlShop
 from .support.command import wait_for
 from .support.data_tier import only_in_drills
 from .support.drills import drill, end_and_lose_nothing, meet_the_objectives
-from .support.faults import injected
 from .test_backup_mysql import EMPTIED, MILLION, executed, top
 
 TOPOLOGY = """
@@ -73,12 +71,11 @@ def test_a_drill_restores_deleted_rows(backups: Backups) -> None:
     meet_the_objectives(drill(backups.stack, "backup/main/rows-deleted", "--force"))
 
 
-def test_a_drill_blocks_logins_until_the_replica_is_back(lab: Stack) -> None:
+def test_a_drill_ends_blocked_logins_by_a_restart(lab: Stack) -> None:
     name, primary = "database/main/logins-blocked", lab.status()["databases"]["main"]["primary"]
-    lab.on(primary, f"mysql -e 'CREATE USER {ACCOUNT}'")  # as a drill does
-    with injected(lab, name, primary):
-        assert lab.on(primary, "timeout 5 mysql -e 'SELECT 1'; echo $?").strip() == "124"
+    server = lab.on(primary, "systemctl show -P MainPID mysql")
     end_and_lose_nothing(lab, name)
+    assert lab.on(primary, "systemctl show -P MainPID mysql") != server
     [row] = drill(lab, name, "--force", "--node", min(set(NODES) - {primary})).json["drills"]
     assert "only the primary" in row["impossible"]
 

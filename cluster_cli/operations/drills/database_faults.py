@@ -14,14 +14,20 @@ def hidden_data(fault: str, victim: Victim) -> Request:
 
 
 def blocked_logins(victim: Victim) -> Request:
-    """Return the request to change the test account on a primary that reaches no replica."""
-    change = ON_WRITER.format(client=CLIENTS[victim.target.unit], sql=f"ALTER USER {ACCOUNT} ACCOUNT UNLOCK")
+    """Return the request to change the test account on a primary that reaches no replica.
+
+    The replicas cannot log in either, so only a restart of the server ends this fault.
+    """
+    unit, client = victim.target.unit, CLIENTS[victim.target.unit]
     replicas = victim.addresses(set(victim.target.nodes) - {victim.host.name})
-    otherwise = "the change of the account did not wait for a replica; only the primary can have this fault"
-    return several(
-        {"fault": "cut", "from": replicas},
-        {"fault": "hang", "words": ["sh", "-c", change], "otherwise": otherwise},
-    )
+    change = {
+        "fault": "hang",
+        "words": ["sh", "-c", ON_WRITER.format(client=client, sql=f"ALTER USER {ACCOUNT} ACCOUNT UNLOCK")],
+        "otherwise": "the change of the account did not wait for a replica; only the primary can have this fault",
+        "probe": [*client.split(), "-e", "SELECT 1"],
+        "units": [unit],
+    }
+    return several({"fault": "cut", "from": replicas}, change)
 
 
 DATABASE_FAULTS = (
@@ -50,6 +56,6 @@ DATABASE_FAULTS = (
         "an account is changed on {node} while no replica confirms writes",
         blocked_logins,
         applies=lambda target: target.waits_for_replica and target.unit == "mysql",
-        needs_force="nobody can log in to the primary",
+        needs_force="nobody can log in to the primary until the drill restarts it",
     ),
 )
