@@ -81,7 +81,7 @@ def remove_references(text: str, node: str, *, except_in: str = "", below: tuple
         if expand(each.word) == [node]:
             text = delete(text, positions_to_delete(each))
         else:
-            value = f": {text[each.entry.value.start : each.entry.value.end]}" if each.entry.key else ""
+            value = text[each.entry.name.end : each.entry.value.end]  # empty in a list
             words = [written(word, each.parent) + value for word in without_name(each.word, node)]
             text = with_entries(text, *each.positions[-1], words)
     return text
@@ -138,7 +138,7 @@ def part_of_range(text: str, nodes: Element, number: int, word: str) -> str:
             new = add_to_address(old, first) if field in COUNTED else old
         before, after = settings[: value.start - start], settings[value.end - start :]
         settings = before + text[value.start : value.end].replace(old, new) + after
-    return f"{written(word, nodes)}: {settings}"
+    return written(word, nodes) + text[entry.name.end : start] + settings
 
 
 def part_of_values(values: str, first: int, count: int) -> str:

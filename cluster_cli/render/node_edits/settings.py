@@ -52,4 +52,6 @@ def remove_value(text: str, node: str, key: str) -> str:
         return without(text, entry.value, found[0])
     if len(numbers) > 1:
         return without(text, nodes, numbers[-1])
+    if "#" in text[entry.name.end : entry.value.start]:  # keep the comments above the setting
+        return text[: entry.value.start] + "{}" + text[entry.value.end :]
     return text[: entry.name.end] + ": {}" + text[entry.value.end :]

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from typing import Any
@@ -9,7 +10,10 @@ from typing import Any
 from ruamel.yaml import YAML
 from ruamel.yaml.events import AliasEvent, CollectionEndEvent, MappingStartEvent, NodeEvent, ScalarEvent
 
+from cluster_cli.base.errors import ClusterError, Exit
+
 MERGE = "<<"
+COMMA = re.compile(r" *,(?P<ends_line> *(?:#.*)?$)?", re.MULTILINE)
 
 
 @dataclass(frozen=True, eq=False)
@@ -69,7 +73,7 @@ class Reader:
         """Return the value that starts with this event."""
         start, end = event.start_mark.index, event.end_mark.index
         if isinstance(event, AliasEvent):
-            return Element(start, end, alias=self.anchors[event.anchor])
+            return Element(start, end, alias=self.anchored(event.anchor))
         if isinstance(event, ScalarEvent):  # the parser may count trailing empty lines as part of a block scalar
             found = Element(start, start + len(self.text[start:end].rstrip()), word=str(event.value))
         else:
@@ -77,6 +81,16 @@ class Reader:
         if event.anchor:
             self.anchors[event.anchor] = found
         return found
+
+    def anchored(self, anchor: str) -> Element:
+        """Return the value with this anchor. Raises ClusterError if an edit has removed it."""
+        if anchor not in self.anchors:
+            raise ClusterError(
+                f"the YAML anchor &{anchor} is still used, but this change would remove it",
+                hint=f"move it to a key such as x-{anchor} at the top of the file, then repeat the command",
+                code=Exit.USAGE,
+            )
+        return self.anchors[anchor]
 
     def collection(self, event: Any) -> Element:
         """Return a map or a list, reading its events to the end."""
@@ -116,13 +130,18 @@ def without(text: str, parent: Element, number: int) -> str:
     entry, others = parent.entries[number], parent.entries[number + 1 :]
     start, end = entry.name.start, entry.value.end
     line = text.rfind("\n", 0, start) + 1
-    if not parent.flow and text[line:start].strip() == ("" if parent.is_map else "-"):
+    comma = COMMA.match(text, end) if parent.flow else None
+    ends_line = not parent.flow or (comma is not None and comma["ends_line"] is not None)
+    if ends_line and text[line:start].strip() == ("" if parent.is_map or parent.flow else "-"):
         return text[:line] + text[line_end(text, end) + 1 :]
+    after = text.index(",", end) + 1 if comma else end
     if others:
+        if comma and number and "#" in text[end : others[0].name.start]:  # also about earlier entries of the line
+            return text[:start].rstrip(" ") + text[after:]
         return text[:start] + text[others[0].name.start :]
     before = parent.entries[number - 1].value.end
     has_comment = "#" in text[before:start]  # the comment belongs to the previous entry, so keep it
-    return text[: start if has_comment else before] + text[end:]
+    return text[:start] + text[after:] if has_comment else text[:before] + text[end:]
 
 
 def with_entry(text: str, parent: Element, number: int, entry: str) -> str:

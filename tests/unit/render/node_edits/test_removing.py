@@ -131,3 +131,16 @@ def test_the_only_node_of_a_network_cannot_be_removed() -> None:
     text = LOCKS.replace("network: {", "networks: {storage: {subnet: 10.1.0.0/24, nodes: [n4]}}\nnetwork: {")
     with pytest.raises(ClusterError, match="n4 cannot be removed"):
         remove(text, "n4")
+
+
+def test_a_range_with_its_settings_on_separate_lines_is_split() -> None:
+    head = "name: shop\nnetwork: {subnet: 10.0.0.0/24}\nnodes:\n"
+    settings = "    # in a row\n    address: 10.0.0.{}\n    weight: 2\n"
+    after = remove(f"{head}  web[1:5]:\n{settings.format(21)}", "web2")
+    assert after == f"{head}  web1:\n{settings.format(21)}  web[3:5]:\n{settings.format(23)}"
+
+
+def test_a_node_whose_anchor_is_used_is_not_removed() -> None:
+    with pytest.raises(ClusterError, match="anchor &big is still used") as caught:
+        remove("name: shop\nprovider: podman\nnodes:\n  a: &big {weight: 2}\n  b: *big\n", "a")
+    assert caught.value.code == 2

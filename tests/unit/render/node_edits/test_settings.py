@@ -47,3 +47,10 @@ def test_an_alias_is_merged() -> None:
 def test_a_node_is_kept_when_its_only_setting_is_removed() -> None:
     text = "nodes:\n  a:\n    drained: true # broken disk\n  b: {}\n"
     assert remove_value(text, "a", "drained") == "nodes:\n  a: {} # broken disk\n  b: {}\n"
+
+
+def test_comments_above_the_only_setting_are_kept() -> None:
+    text = "nodes:\n  a: # rack 1\n    # bought in May\n    drained: true\n  b: {}\n"
+    changed = remove_value(text, "a", "drained")
+    assert changed == text.replace("drained: true", "{}")
+    assert parse(HEAD + set_value(changed, "a", "drained", "true")).nodes["a"].drained

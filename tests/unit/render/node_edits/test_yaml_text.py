@@ -18,6 +18,18 @@ STYLES = {
         "a: [x, # 1\n    y, # 2\n    z]",
         ["a: [y, # 2\n    z]", "a: [x, # 1\n    z]", "a: [x, # 1\n    y, # 2\n    ]"],
     ),
+    "brackets with one entry on each line": (
+        "a: [\n  x, # 1\n  # next\n  y, # 2\n  z,\n]",
+        [
+            "a: [\n  # next\n  y, # 2\n  z,\n]",
+            "a: [\n  x, # 1\n  # next\n  z,\n]",
+            "a: [\n  x, # 1\n  # next\n  y, # 2\n]",
+        ],
+    ),
+    "brackets with a comment on two entries": (
+        "a: [x, y, # both\n    z,]",
+        ["a: [y, # both\n    z,]", "a: [x, # both\n    z,]", "a: [x, y, # both\n    ]"],
+    ),
     "a map in a list": ("a:\n- x: 1\n  y: 2 # c\n  z: 3\n", [
         "a:\n- y: 2 # c\n  z: 3\n", "a:\n- x: 1\n  z: 3\n", "a:\n- x: 1\n  y: 2 # c\n"]),
     "a map": ("a: {x: 1, y: [2], 'z': 3}", ["a: {y: [2], 'z': 3}", "a: {x: 1, 'z': 3}", "a: {x: 1, y: [2]}"]),
