@@ -56,7 +56,7 @@ def hosts(path: Path) -> Iterator[tuple[str, tuple[str, ...], Mapping[str, Any]]
 
 def listed(name: str, groups: tuple[str, ...], variables: Mapping[str, Any]) -> Listed:
     """Convert an inventory host to a machine. As in Ansible, the older `ansible_ssh_*` names are accepted."""
-    known = {key.replace("ansible_ssh_", "ansible_"): value for key, value in variables.items()}
+    known = {key.replace("ansible_ssh_", "ansible_"): value for key, value in variables.items() if value}
     arguments = " ".join(str(known.get(f"ansible_{kind}_args", "")) for kind in ("common", "extra"))
     return Listed(
         name,
@@ -82,4 +82,5 @@ def jump_host(arguments: Sequence[str]) -> str:
         elif not word.startswith("-"):
             destination = destination or word
     port = f":{options['-p']}" if "-p" in options else ""
-    return f"{destination}{port}" if "-W" in options else ""
+    user = f"{options['-l']}@" if "-l" in options and "@" not in destination else ""
+    return f"{user}{destination}{port}" if "-W" in options else ""

@@ -1,6 +1,7 @@
 """Read a list of machines, whatever its format is."""
 
 import json
+from collections import Counter
 from collections.abc import Sequence
 from pathlib import Path
 
@@ -29,7 +30,18 @@ def read(path: Path, wanted: Sequence[str] = ()) -> list[Listed]:
     if not chosen:
         types = ", ".join(terraform_state.ADDRESSES)
         raise ClusterError(f"{path} has no machines with an address", why=f"known types: {types}", code=Exit.USAGE)
+    refuse_equal_names(path, chosen)
     return chosen
+
+
+def refuse_equal_names(path: Path, machines: Sequence[Listed]) -> None:
+    """Raise ClusterError if several machines would become the same node. Names of nodes are in lower case."""
+    if equal := [name for name, count in Counter(each.name.lower() for each in machines).items() if count > 1]:
+        raise ClusterError(
+            f"{path} has several machines named {', '.join(equal)}",
+            hint="give each machine its own name, or write these nodes into the topology by hand",
+            code=Exit.USAGE,
+        )
 
 
 def terraform(path: Path) -> dict[str, object] | None:
@@ -37,7 +49,7 @@ def terraform(path: Path) -> dict[str, object] | None:
     if not path.is_file() or path.stat().st_size > LARGEST:
         return None
     try:
-        document = json.loads(path.read_text(encoding="utf-8"))
+        document = json.loads(path.read_bytes())  # also accepts UTF-16 and a byte order mark
     except ValueError:
         return None
     return document if isinstance(document, dict) and "terraform_version" in document else None

@@ -1,6 +1,8 @@
 """Read machines from a Terraform state file, or from the output of `terraform show -json`."""
 
+from collections import Counter
 from collections.abc import Iterator, Mapping
+from dataclasses import replace
 from typing import Any
 
 from cluster_cli.operations.machine_lists.machine import Listed
@@ -20,31 +22,44 @@ ADDRESSES = {
     "vultr_instance": ("internal_ip", "main_ip"),
 }
 NAMES = ("tags.Name", "name", "hostname", "label")
+Index = int | str | None  # of an instance: a number with `count`, a key with `for_each`
 
 
 def machines(state: Mapping[str, Any]) -> list[Listed]:
-    """Return the machines of a state that have an address."""
+    """Return the machines of a state that have an address.
+
+    Instances of `count` or `for_each` that share a name get their index as a suffix, and the name as a group.
+    """
     found = []
-    for kind, label, attributes in resources(state):
+    for kind, label, index, attributes in resources(state):
         own, outside = (value(attributes, path) for path in ADDRESSES.get(kind, ("", "")))
         if own or outside:
             name = next(filter(None, (value(attributes, path) for path in NAMES)), label)
-            found.append(Listed(name, outside or own, own, groups=(label,)))
-    return found
+            found.append((Listed(name, outside or own, own, groups=(label,)), index))
+    counts = Counter(each.name for each, _ in found)
+    return [numbered(each, index) if counts[each.name] > 1 else each for each, index in found]
 
 
-def resources(state: Mapping[str, Any]) -> Iterator[tuple[str, str, Mapping[str, Any]]]:
-    """Yield the type, name and attributes of each resource in a state file or in `terraform show -json`."""
+def numbered(machine: Listed, index: Index) -> Listed:
+    """Return a machine with its index in its name. Without an index, it is unchanged."""
+    if index is None:
+        return machine
+    groups = tuple(dict.fromkeys((*machine.groups, machine.name)))
+    return replace(machine, name=f"{machine.name}-{index}", groups=groups)
+
+
+def resources(state: Mapping[str, Any]) -> Iterator[tuple[str, str, Index, Mapping[str, Any]]]:
+    """Yield the type, name, index and attributes of each resource in a state or in `terraform show -json`."""
     for each in state.get("resources", ()):
         for instance in each.get("instances", ()) if each.get("mode") == "managed" else ():
-            yield each["type"], each["name"], instance.get("attributes") or {}
+            yield each["type"], each["name"], instance.get("index_key"), instance.get("attributes") or {}
     modules = [state.get("values", {}).get("root_module", {})]
     while modules:
         module = modules.pop(0)
         modules += module.get("child_modules", ())
         for each in module.get("resources", ()):
             if each.get("mode") == "managed":
-                yield each["type"], each["name"], each.get("values") or {}
+                yield each["type"], each["name"], each.get("index"), each.get("values") or {}
 
 
 def value(attributes: Any, path: str) -> str:

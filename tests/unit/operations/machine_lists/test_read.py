@@ -45,6 +45,7 @@ def test_an_inventory_with_ranges_groups_and_templates(tmp_path: Path) -> None:
         ('-o "ProxyJump me@bastion:2222"', "me@bastion:2222"),
         ("-J bastion -v", "bastion"),
         ("""-o ProxyCommand="ssh -p 2222 -W %h:%p -q me@bastion\"""", "me@bastion:2222"),
+        ("-o ProxyCommand='ssh -l me -W %h:%p bastion'", "me@bastion"),
         ("-o ProxyCommand='nc -X 5 %h %p' -C", ""),
     ],
 )
@@ -89,3 +90,45 @@ def test_ssh_uses_the_settings_of_the_list() -> None:
     assert text.startswith(
         'Host lb1\n  HostName 10.0.1.11\n  User ops\n  Port 2222\n  IdentityFile "~/a b"\n  ProxyJump bastion\n'
     )
+
+
+def write_state(path: Path, *instances: dict[str, Any], encoding: str = "utf-8") -> Path:
+    resources = [{"mode": "managed", "type": "aws_instance", "name": "main", "instances": instances}]
+    path.write_text(json.dumps({"terraform_version": "1.9.0", "resources": resources}), encoding=encoding)
+    return path
+
+
+def instance(name: str, address: str, **more: Any) -> dict[str, Any]:
+    return {"attributes": {"private_ip": address, "tags": {"Name": name}}, **more}
+
+
+def test_instances_with_one_name_are_named_by_their_index(tmp_path: Path) -> None:
+    rows = [instance(name, f"10.0.0.{i + 1}", index_key=i) for i, name in enumerate(["web", "web", "db"])]
+    path = write_state(tmp_path / "state", *rows)
+    assert [(each.name, each.host) for each in read(path)] == [
+        ("web-0", "10.0.0.1"),
+        ("web-1", "10.0.0.2"),
+        ("db", "10.0.0.3"),
+    ]
+    assert [each.name for each in read(path, ["web"])] == ["web-0", "web-1"]
+
+
+def test_other_machines_with_one_name_are_refused(tmp_path: Path) -> None:
+    rows = [instance(name, f"10.0.0.{i + 1}") for i, name in enumerate(["web", "Web", "db"])]
+    path = write_state(tmp_path / "state", *rows)
+    with pytest.raises(ClusterError, match="several machines named web"):
+        read(path)
+    assert len(read(path, ["db"])) == 1
+
+
+@pytest.mark.parametrize("encoding", ["utf-8-sig", "utf-16"])
+def test_a_state_that_powershell_saved(tmp_path: Path, encoding: str) -> None:
+    path = write_state(tmp_path / "state", instance("web", "10.0.0.1"), encoding=encoding)
+    assert [each.name for each in read(path)] == ["web"]
+
+
+def test_variables_without_a_value_are_ignored(tmp_path: Path) -> None:
+    (path := tmp_path / "hosts.yml").write_text(
+        "all:\n  hosts:\n    web1:\n      ansible_host: 10.0.0.1\n      ansible_user:\n      ansible_port:\n"
+    )
+    assert read(path) == [Listed("web1", "10.0.0.1")]
