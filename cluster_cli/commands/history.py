@@ -93,19 +93,22 @@ def verify(workspace: "Workspace", with_nodes: bool, output: str) -> int:
         click.echo(f"{run} did not finish: it was killed, or is still running", err=True)
     show_errors(
         [
-            ClusterError(f"{name} is unreachable", why=why, hint="see: cluster status", code=Exit.UNREACHABLE)
+            ClusterError(f"the journal of {name} cannot be read", why=why, hint="see: cluster status")
             for name, why in unreachable.items()
         ]
     )
     if verdict.fault:
         about = f"record {verdict.fault.n}" if verdict.fault.n else "the end of the history"
-        raise ClusterError(
+        error = ClusterError(
             f"{about} does not match" + (f" ({verdict.fault.run})" if verdict.fault.run else ""),
             where=str(chain.history_path(workspace.paths.state)),
             why=verdict.fault.why,
             hint="keep the file, and compare it with a copy and with the nodes: journalctl -t cluster-history",
             code=Exit.VERIFY_FAILED,
         )
+        if output != "json":
+            raise error
+        show_errors([error])  # raising it would print a second JSON document
     if output != "json":
         nodes = f", also with {len(node_heads)} nodes" if with_nodes else ""
         click.echo(f"all {verdict.records} records match{nodes}; the last one is {verdict.head[:16] or 'none'}")

@@ -91,11 +91,10 @@ def past_run(name: str, folder: rundir.RunDir | None, start: Line, ended: Line) 
 
 
 def heads_on_nodes(hosts: Iterable[Host]) -> tuple[dict[str, list[Head]], dict[str, str]]:
-    """Return the heads of the history in each node's systemd journal, and the error of each unreachable node."""
+    """Return the heads of the history in each node's systemd journal, and the errors where it was not read."""
     answers = collect_all((host, {"heads": READ_HEADS}) for host in hosts)
-    found = {name: list(heads(row["heads"].stdout)) for name, row in answers.items() if row["heads"].rc != 255}
-    unreachable = {name: row["heads"].stderr.strip() for name, row in answers.items() if row["heads"].rc == 255}
-    return found, unreachable
+    found = {name: list(heads(row["heads"].stdout)) for name, row in answers.items() if row["heads"].rc == 0}
+    return found, {name: row["heads"].stderr.strip() for name, row in answers.items() if name not in found}
 
 
 def heads(text: str) -> Iterator[Head]:
