@@ -40,7 +40,23 @@ def command(cluster: Path, name: str | None, write: Path | None, output: str) ->
             hint=f"see all: cluster history {cluster}" if name else f"cluster up {cluster}",
             code=Exit.USAGE,
         )
-    path = write_report(workspace, runs[0])
+    path = runs[0].path / "report.html"
+    # The nodes and endpoints in a report come from the topology, so a later topology would falsify them.
+    is_stored = path.is_file() and path.with_suffix(".json").is_file()
+    if not is_stored or runs[0].facts().get("topology_sha256") == workspace.sha256:
+        write_report(workspace, runs[0])
     if write:
-        write.write_bytes(path.read_bytes())
+        copy(path, write)
     click.echo(path.with_suffix(".json").read_text() if output == "json" else str(write or path))
+
+
+def copy(report: Path, target: Path) -> None:
+    """Copy a report. Raises ClusterError if the target cannot be written."""
+    from cluster_cli.base.errors import ClusterError
+
+    content = report.read_bytes()
+    try:
+        target.write_bytes(content)
+    except OSError as error:
+        why = error.strerror or str(error)
+        raise ClusterError(f"{target} cannot be written", why=why, hint="choose another file") from None
