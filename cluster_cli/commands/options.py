@@ -142,6 +142,8 @@ def pass_to_subcommands(context: click.Context, cluster: str | None, output: str
     group = context.command
     assert isinstance(group, click.Group)
     context.meta[FROM_GROUP] = cluster
+    if output == "json":
+        context.default_map = {name: {"output": output} for name in group.commands}
     if context.invoked_subcommand is None:
         context.invoke(
             group.commands["list"], cluster=Path(cluster) if cluster else default_cluster(), output=output

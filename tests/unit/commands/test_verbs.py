@@ -184,3 +184,10 @@ def test_no_color_is_honoured_even_for_errors(tmp_path: Path) -> None:
     done = subprocess.run(words, capture_output=True, text=True, env=env, check=False)
     assert "error: " in done.stderr
     assert "\x1b" not in done.stderr
+
+
+def test_the_output_format_of_a_group_applies_to_its_subcommands(tmp_path: Path) -> None:
+    (tmp_path / "topology.yml").write_text(GOOD)
+    words = ("secrets", "-C", tmp_path, "-o", "json", "list")
+    assert "secrets" in json.loads(run(*words).stdout)
+    assert run(*words, "-o", "table").stdout.startswith("secret ")
