@@ -16,7 +16,7 @@ def passphrase(file: Path | None, *, confirm: bool) -> str:
     is too short.
     """
     if file:
-        text = file.read_text(encoding="utf-8").partition("\n")[0]
+        text = first_line(file)
     else:
         text = click.prompt("passphrase for the file", hide_input=True, confirmation_prompt=confirm, err=True)
     if confirm and len(text) < SHORTEST_PASSPHRASE:
@@ -27,3 +27,11 @@ def passphrase(file: Path | None, *, confirm: bool) -> str:
             code=Exit.USAGE,
         )
     return str(text)
+
+
+def first_line(file: Path) -> str:
+    """Return the first line of a file, without a byte order mark. Raises ClusterError if it is not UTF-8."""
+    try:
+        return file.read_text(encoding="utf-8-sig").partition("\n")[0]
+    except UnicodeDecodeError:
+        raise ClusterError(f"{file} is not UTF-8 text", hint="save it as UTF-8", code=Exit.USAGE) from None

@@ -5,7 +5,7 @@ from pathlib import Path
 from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.base.files import replace
 from cluster_cli.security.certificates.tls_authority import TlsAuthority
-from cluster_cli.security.secrets.vault import decrypt, encrypt
+from cluster_cli.security.secrets.vault import decrypt, encrypt, opens
 
 
 def take_offline(authority: TlsAuthority, file: Path, passphrase: str) -> None:
@@ -40,8 +40,10 @@ def bring_online(authority: TlsAuthority, file: Path, passphrase: str) -> None:
 
 def read(file: Path, passphrase: str) -> str:
     """Return the decrypted text of the file."""
+    sealed = file.read_bytes()
+    marked = passphrase.encode("utf-8-sig")  # the first release kept the byte order mark of a passphrase file
     try:
-        return decrypt(file.read_bytes(), passphrase.encode(), file).decode()
+        return decrypt(sealed, marked if opens(sealed, marked) else passphrase.encode(), file).decode()
     except ClusterError as error:
         hint = "try the passphrase again, or another copy of the file"
         raise ClusterError("the root's key cannot be read", where=str(file), why=error.why, hint=hint) from None
