@@ -60,6 +60,14 @@ def remove(run: Run, names: Sequence[str]) -> None:
         lab.remove(names, lambda node, text: run.emit(Step(STAGE, text, node, keep=True)))
 
 
+def postpone_removal(run: Run, names: Sequence[str]) -> None:
+    """Tell the user that these nodes stay, because the others may not have taken over."""
+    for name in names:
+        run.emit(
+            Step(STAGE, "not removed, because another node was lost; the next `up` removes it", name, keep=True)
+        )
+
+
 def backup_report(lab: Lab, node: str) -> Mapping[str, Any] | None:
     """Return a node's report of its last backups, which can be empty. Return None if the node does not answer."""
     done = lab.exec(node, ["sh", "-c", f"{QUESTION} 2>/dev/null || echo '{NO_BACKUPS}'"])

@@ -13,7 +13,7 @@ from cluster_cli.operations.existing.consent import Consent, remember, require
 from cluster_cli.operations.existing.inspection import STAGE as EXISTING
 from cluster_cli.operations.existing.inspection import inspect
 from cluster_cli.operations.existing.services import Replaced
-from cluster_cli.operations.removed_nodes import remove
+from cluster_cli.operations.removed_nodes import postpone_removal, remove
 from cluster_cli.operations.sites.new_sites import fill_empty_sites, finish_copies
 from cluster_cli.operations.sites.shares import wait_for_shares
 from cluster_cli.render.stages import LAB, WITH_CERTIFICATES, Stage, stages_for
@@ -132,6 +132,8 @@ def up(
     lost_nodes = outcome.converged.unreachable
     if not lost_nodes:
         remove(run, to_remove)
+    else:
+        postpone_removal(run, to_remove)
     if verifying:
         some = reachable if len(reachable) < len(inventory.hosts) else ()
         roles = to_verify(stages, outcome.converged, set(inventory.groups()), everything=not only)
