@@ -6,13 +6,9 @@ positions. So it is killed at its first such error, and it starts again when the
 If a receiver's certificate is invalid, rsyslog never connects to that receiver again, and uses a whole core. So it
 is killed, and tries again after its restart.
 
-If rsyslog is stopped while it waits for a receiver, it discards the batch of records that it was sending. A killed
-rsyslog loses nothing, so it is killed instead if its queues do not become empty.
-
 Usage: log-recovery disk-full FOLDER    rsyslog runs this when it cannot write
        log-recovery kill FOLDER         rsyslog runs this when it gives up on a receiver
        log-recovery wait FOLDER         systemd runs this before each start
-       log-recovery stop FOLDER [PID]   systemd runs this before each stop
 """
 
 import os
@@ -26,8 +22,6 @@ from pathlib import Path
 FREE_BYTES, FREE_FILES = 4 << 20, 100
 POSITION = "journal"  # the file with the sender's position in the journal
 REPEATED_SECONDS = 60  # how much of the journal before the error is sent again
-DRAIN_SECONDS = 2.0  # how long a sender that is stopped may take to empty its queues
-EMPTY_QUEUE = b"+iQueueSize:2:1:0:"  # in the index of a queue
 CURSOR = "-- cursor: "
 WRITTEN = re.compile(rb"^\+ttGenTime:2:\d+:(\d+):$", re.MULTILINE)  # the Unix time of a queued record
 
@@ -39,9 +33,6 @@ def main() -> None:
         kill_sender(folder)
     elif command == "kill":
         os.kill(os.getppid(), signal.SIGKILL)
-    elif command == "stop":
-        if sys.argv[3:] and not queues_drain(folder):  # there is no PID if the sender has already ended
-            os.kill(int(sys.argv[3]), signal.SIGKILL)
     else:
         wait_for_space(folder)
         restore_position(folder)
@@ -56,24 +47,6 @@ def kill_sender(folder: Path) -> None:
             path.write_bytes(b"")
     finally:
         os.kill(sender, signal.SIGKILL)
-
-
-def queues_drain(folder: Path) -> bool:
-    """Wait briefly until each queue has been empty, and return whether that happened."""
-    waiting, deadline = list(folder.glob("*.qi")), time.monotonic() + DRAIN_SECONDS
-    while waiting := [index for index in waiting if has_records(index)]:
-        if time.monotonic() > deadline:
-            return False
-        time.sleep(0.02)
-    return True
-
-
-def has_records(index: Path) -> bool:
-    """Return whether the queue of an index has records."""
-    try:
-        return EMPTY_QUEUE not in index.read_bytes()
-    except FileNotFoundError:
-        return False
 
 
 def wait_for_space(folder: Path) -> None:

@@ -11,7 +11,7 @@ logs_receives: false
 logs_address: "{{ ansible_facts['default_ipv4']['address'] }}"
 logs_senders: []
 logs_port: 2514
-# The first path is the directory with this node's cert.pem and key.pem. The second is the CA that signed the other nodes' certificates.
+# Directory with cert.pem and key.pem of this node, and the CA certificate that other nodes' certificates are checked against.
 logs_certificate: /etc/cluster/certificates/logs
 logs_authority: /etc/cluster/certificates/ca.pem
 # Days for which a receiver keeps logs, and security logs (logins, sudo, auditd and installed packages).

@@ -26,15 +26,3 @@ def test_a_disk_without_inodes_is_full(tmp_path, monkeypatch, files, free_files,
     disk = SimpleNamespace(f_bavail=1 << 20, f_frsize=4096, f_files=files, f_favail=free_files)
     monkeypatch.setattr(recovery.os, "statvfs", lambda _: disk)
     assert recovery.is_full(tmp_path) == full
-
-
-@pytest.mark.parametrize(("size", "killed"), [(b"1:0", []), (b"2:31", [7])])
-def test_a_sender_with_a_backlog_is_killed_instead_of_stopped(tmp_path, monkeypatch, size, killed):
-    (tmp_path / "logs_mon1.qi").write_bytes(b"+iQueueSize:2:1:0:\n")
-    (tmp_path / "logs_mon2.qi").write_bytes(b"+iQueueSize:2:%s:\n" % size)
-    found = []
-    monkeypatch.setattr(recovery, "DRAIN_SECONDS", 0)
-    monkeypatch.setattr(recovery.os, "kill", lambda pid, _: found.append(pid))
-    monkeypatch.setattr(recovery.sys, "argv", ["log-recovery", "stop", str(tmp_path), "7"])
-    recovery.main()
-    assert found == killed
