@@ -41,7 +41,8 @@ def drill(stack: Stack, *words: str, seconds: float = 1800) -> Done:
     """Run drills, and print what clients noticed."""
     done = cluster("drill", *words, "-C", stack.folder, "-o", "json", timeout=seconds)
     assert done.out, done
-    for row in done.json.get("drills", ()):
+    assert "drills" in done.json, done
+    for row in done.json["drills"]:
         worst = max((client["outage"] for client in row["clients"]), default=0)
         print(f"{row['drill']}: {row['verdict']}, longest outage {worst:g} s {row['reasons']}")
     return done
