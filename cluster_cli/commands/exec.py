@@ -5,6 +5,7 @@ import shlex
 from pathlib import Path
 
 import click
+from click.core import ParameterSource
 
 from cluster_cli.commands.colour import paint
 from cluster_cli.commands.options import cluster_option, node_option, output_option
@@ -59,6 +60,8 @@ def command(
     from cluster_cli.render.workspace import Workspace
     from cluster_cli.runs.run import noted
 
+    if nodes and context.get_parameter_source("group") is ParameterSource.COMMANDLINE:
+        click.echo("warning: --group is ignored, because --node names the nodes", err=True)
     workspace = Workspace.open(cluster)
     hosts = [workspace.host(name) for name in nodes] or list(workspace.group(group))
     text = words[0] if len(words) == 1 else shlex.join(words)
