@@ -8,6 +8,16 @@ import pymysql.cursors
 
 SOCKET = "/run/mysqld/mysqld.sock"
 CONNECT_SECONDS = 3
+TOO_MANY_CONNECTIONS = 1040
+
+
+def reason(error: pymysql.MySQLError) -> str:
+    """Return the message of an error. Old versions of PyMySQL shorten the one about too many connections.
+
+    >>> reason(pymysql.OperationalError(1040, "ny connections"))
+    'Too many connections'
+    """
+    return "Too many connections" if error.args[0] == TOO_MANY_CONNECTIONS else str(error.args[-1])
 
 
 class Server:

@@ -5,7 +5,7 @@ from typing import Any
 
 import pymysql
 
-from cluster_node.base.mysql import Server
+from cluster_node.base.mysql import Server, reason
 from cluster_node.base.replica_status import ReplicaStatus
 from cluster_node.base.site_primary import has_resigned
 from cluster_node.replication import paths, service
@@ -27,7 +27,7 @@ def node_state() -> dict[str, Any]:
     try:
         return {**state, **server_state(service.connect(seconds=5)), "running": True}
     except pymysql.MySQLError as error:
-        return {**state, "why": str(error.args[-1])}
+        return {**state, "why": reason(error)}
 
 
 def server_state(server: Server) -> dict[str, Any]:
