@@ -13,6 +13,7 @@ from cluster_node.backup.settings import LOCKS
 SETTINGS = "/etc/cluster/backup.json"
 UNKNOWN_ACCESS_KEY = "[default]\naws_access_key_id = cluster-drill\naws_secret_access_key = cluster-drill\n"
 MISSING = "cluster-drill-missing"
+FAILED = ("BackupFailed", "FilesFailed")  # alerts
 ALL_JOBS, FREQUENT_JOBS = "cluster-backup@*", "cluster-backup@binlogs:*"
 
 
@@ -34,7 +35,7 @@ def failing(
         only_this_service=True,
         fails_job=True,
         repeats_job=True,
-        alerts=("BackupFailed", "FilesFailed"),
+        alerts=FAILED,
     )
 
 
@@ -120,6 +121,7 @@ BACKUP_FAULTS = (
         full_disk("a backup on {node} finds a full disk, and is then repeated", full_repository, has_repository),
         fails_job=True,
         repeats_job=True,
+        alerts=("DiskFull", *FAILED),
     ),
     Fault(
         ROWS_DELETED,

@@ -8,7 +8,7 @@ CONFIGURATION = "/etc/cluster/logs/sender.conf"
 RECEIVERS_DOWN = {"fault": "cut", "peer_port": LOGS_PORT}
 SHORT_QUEUE = 50  # records; the test client writes these in less than 3 s
 QUEUE_SIZE = r'(queue\.filename="logs_[^"]*" queue\.size=")\d+'  # not that of the security logs
-BACKLOG_SECONDS = 2
+PAUSE = {"fault": "wait", "pause": 2}  # long enough for a restart, or for a backlog to build up
 # The unit gets a lower rate limit than usual, so that fewer useless records reach the receivers.
 FLOOD = (
     "systemd-run --quiet --collect --wait --unit=cluster-drill-flood --property=LogRateLimitBurst=500 "
@@ -39,13 +39,13 @@ LOG_FAULTS = (
     sender_fault(
         "queue-full",
         f"{{unit}} on {{node}} reaches no receiver, and its queues hold only {SHORT_QUEUE} records",
-        several(RECEIVERS_DOWN, edited(QUEUE_SIZE, rf"\g<1>{SHORT_QUEUE}")),
+        several(edited(QUEUE_SIZE, rf"\g<1>{SHORT_QUEUE}"), PAUSE, RECEIVERS_DOWN),
         "the receivers never get most of the node's logs from the time of the fault",
     ),
     sender_fault(
         "stopped-with-backlog",
         "{unit} on {node} is stopped while it reaches no receiver",
-        several(RECEIVERS_DOWN, {"fault": "wait", "pause": BACKLOG_SECONDS}, {"fault": "stop", "units": [SENDER]}),
+        several(RECEIVERS_DOWN, PAUSE, {"fault": "stop", "units": [SENDER]}),
     ),
     sender_fault(
         "receivers-untrusted",
