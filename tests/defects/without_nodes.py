@@ -88,7 +88,7 @@ WITHOUT_NODES = (
     Defect(
         "`down` restores the files that were replaced.",
         f"{PLUGINS}/modules/undo.py",
-        "if os.path.exists(kept):",
+        "if os.path.exists(kept) and path not in of_user:",
         "if not os.path.exists(kept):",
         "unit tests/unit/collections/test_undo.py",
         "test_files_are_restored",
