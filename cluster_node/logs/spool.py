@@ -19,7 +19,7 @@ import re
 import sys
 from pathlib import Path
 
-SENT_AGAIN = 8  # this many of the last sent records are sent again; it is the sender's windowSize
+SENT_AGAIN = 8  # this many of the last sent records are sent again
 OBJECT = b"<Obj:1:strm:"
 FIELD = re.compile(rb"^\+(iQueueSize|iCurrFNum|iCurrOffs|strtOffs):2:\d+:(\d+):$", re.MULTILINE)
 BEGIN, END = b"<Obj:1:msg:1:\n", b">End\n.\n"

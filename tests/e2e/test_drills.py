@@ -77,7 +77,7 @@ def test_a_fault_that_harms_data_meets_the_objectives(shop: Stack, name: str) ->
 
 @pytest.mark.parametrize(
     ("fault", "fewest", "most"),
-    [("queue-full", 100, 400), ("receivers-untrusted", 0, 400)],
+    [("queue-full", 100, 400), ("stopped-with-backlog", 0, 128), ("receivers-untrusted", 0, 400)],
 )
 def test_a_sender_loses_only_the_documented_records(shop: Stack, fault: str, fewest: int, most: int) -> None:
     """The client writes 300 records during the fault."""

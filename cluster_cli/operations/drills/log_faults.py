@@ -22,7 +22,7 @@ def edited(pattern: str, replacement: str) -> Request:
     return {"fault": "replace", "edits": edits, "units": [SENDER], "then": [*RESTART, SENDER]}
 
 
-def sender_fault(name: str, what: str, request: Request, needs_force: str = "") -> Fault:
+def sender_fault(name: str, what: str, request: Request, needs_force: str) -> Fault:
     """Return a fault of the log sender."""
     return Fault(
         name,
@@ -46,6 +46,7 @@ LOG_FAULTS = (
         "stopped-with-backlog",
         "{unit} on {node} is stopped while it reaches no receiver",
         several(RECEIVERS_DOWN, PAUSE, {"fault": "stop", "units": [SENDER]}),
+        "up to 128 of the node's records can be lost",
     ),
     sender_fault(
         "receivers-untrusted",
