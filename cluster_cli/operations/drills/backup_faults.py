@@ -1,4 +1,4 @@
-"""The faults of backups. Except for a full disk, they affect one run of a backup, and change no real file."""
+"""The faults of backups. None of them changes a file in the repository."""
 
 import re
 from collections.abc import Callable
@@ -18,7 +18,7 @@ ALL_JOBS, FREQUENT_JOBS = "cluster-backup@*", "cluster-backup@binlogs:*"
 
 
 def one_backup(victim: Victim, request: Request) -> Request:
-    """Add the job of the backup to a request, and the lock that the job shares with other backups."""
+    """Add two things to a request: the backup's unit, and the lock that it shares with other backups."""
     name = victim.target.name.partition("/")[2]
     return {**request, "units": [victim.target.job], "lock": f"{LOCKS}/copy-{name}"}
 
@@ -62,7 +62,7 @@ def without_bucket(victim: Victim) -> Request:
 
 
 def with_empty_bucket(_: Victim) -> Request:
-    """Return the change that gives a backup a place in its bucket where there are no objects."""
+    """Return the change that makes a backup look for its repository under an unused prefix."""
     return {"path": SETTINGS, "edit": ['("store": "[^"]+)', rf"\g<1>/{MISSING}"]}
 
 

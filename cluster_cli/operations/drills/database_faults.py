@@ -8,7 +8,7 @@ READERS = ("cluster-backup-source",)  # units that read the files of a database 
 
 
 def hidden_data(fault: str, victim: Victim) -> Request:
-    """Return the request to start a server on other files than its own. `fault` is the name in the request."""
+    """Return the request to hide a server's files, and to restart it. `fault` is the name in the request."""
     readers = [unit for unit in READERS if unit in victim.host.units]
     return {"fault": fault, "path": victim.target.data, "units": [victim.target.unit], "readers": readers}
 
@@ -23,7 +23,7 @@ def blocked_logins(victim: Victim) -> Request:
     change = {
         "fault": "hang",
         "words": ["sh", "-c", ON_WRITER.format(client=client, sql=f"ALTER USER {ACCOUNT} ACCOUNT UNLOCK")],
-        "otherwise": "the change of the account did not wait for a replica; only the primary can have this fault",
+        "otherwise": "the statement did not wait for a replica; only the primary can have this fault",
         "probe": [*client.split(), "-e", "SELECT 1"],
         "units": [unit],
     }

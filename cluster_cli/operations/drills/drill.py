@@ -77,7 +77,7 @@ def observe(run: Run, drill: Drill, guard: Guard, settings: Settings) -> Observe
         ):
             unmeasured = idle_clients(clients)
             if emptied in unmeasured:
-                why = f"{emptied} gets no test rows from here; run the clients on a node: --clients-on NODE"
+                why = f"the clients cannot write to {emptied}; run the clients on a node: --clients-on NODE"
                 raise ImpossibleError("the fault could not be injected", where=drill.target.nodes[0], why=why)
             time.sleep(BEFORE_SECONDS)
             nodes, began, ended = cause(run, drill, guard, settings)

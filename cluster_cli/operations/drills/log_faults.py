@@ -7,7 +7,7 @@ from cluster_cli.topology.logs import LOGS_PORT
 CONFIGURATION = "/etc/cluster/logs/sender.conf"
 RECEIVERS_DOWN = {"fault": "cut", "peer_port": LOGS_PORT}
 SHORT_QUEUE = 50  # records; the test client writes these in less than 3 s
-QUEUE_SIZE = r'(queue\.filename="logs_[^"]*" queue\.size=")\d+'  # not that of the security logs
+QUEUE_SIZE = r'(queue\.filename="logs_[^"]*" queue\.size=")\d+'  # does not match the queues of security logs
 PAUSE = {"fault": "wait", "pause": 2}  # long enough for a restart, or for a backlog to build up
 # The unit gets a lower rate limit than usual, so that fewer useless records reach the receivers.
 FLOOD = (
@@ -40,7 +40,7 @@ LOG_FAULTS = (
         "queue-full",
         f"{{unit}} on {{node}} reaches no receiver, and its queues hold only {SHORT_QUEUE} records",
         several(edited(QUEUE_SIZE, rf"\g<1>{SHORT_QUEUE}"), PAUSE, RECEIVERS_DOWN),
-        "the receivers never get most of the node's logs from the time of the fault",
+        "most of what the node logs during the fault is lost",
     ),
     sender_fault(
         "stopped-with-backlog",
@@ -52,7 +52,7 @@ LOG_FAULTS = (
         "receivers-untrusted",
         "{unit} on {node} rejects the certificates of the receivers",
         edited(r"tls\.permittedPeer=\[[^]]*]", 'tls.permittedPeer=["cluster-drill"]'),
-        "the node's records from the time of the fault can be lost",
+        "what the node logs during the fault can be lost",
     ),
     sender_fault(
         "log-flood",

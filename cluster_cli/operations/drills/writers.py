@@ -74,13 +74,13 @@ class Writers(Feeds):
         return two_writers({node: self.samples(node) for node in self.commands}, self.addresses)
 
     def problems(self) -> Iterator[str]:
-        """Yield why the samples fail a drill."""
+        """Yield a reason if two nodes accepted writes at once, or if the samples cannot rule that out."""
         if seconds := self.overlap():
             yield f"database {self.name}: two nodes accepted writes at the same time, for {seconds:.2f} s"
         if silent := ", ".join(node for node in self.commands if not self.samples(node)):
-            yield f"database {self.name}: it is unknown whether {silent} accepted writes, because no samples came"
+            yield f"database {self.name}: no samples came from {silent}, so a second writer cannot be ruled out"
         elif self.commands and not any(sample.yes for node in self.commands for sample in self.samples(node)):
-            yield f"database {self.name}: no sample shows a node that accepts writes, so two might have done so"
+            yield f"database {self.name}: no sample shows a writer, so a second writer cannot be ruled out"
 
 
 @contextmanager
