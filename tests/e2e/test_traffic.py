@@ -1,6 +1,7 @@
 """Applications behind both load balancers: protocols, pauses, uploads, routes and backup servers."""
 
 import base64
+import re
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from http.server import ThreadingHTTPServer
@@ -37,6 +38,9 @@ load_balancers:
   one: &balancer
     nodes: [lb1]
     client_timeout: 3s
+    config: | # haproxy starts with a regular expression only if its sandbox allows that
+      backend unused
+        http-request replace-path ^/old/(.*) /new
     frontends:
       plain: {bind: 80, redirect: secure, routes: [{paths: [/status], backend: first}]}
       secure:
@@ -53,11 +57,13 @@ load_balancers:
       calls: {bind: 85, backend: calls}
       web-calls: {bind: 88, backend: web-calls}
       proxied: {bind: 86, accept_proxy: true, backend: first}
+      sticky: {bind: 91, accept_proxy: true, backend: sticky}
       outside: {bind: 89, backend: outside}
       limited: {bind: 87, backend: first, limit: 10/1m}
     backends:
       first: {nodes: [app1], port: 3000, check: &check {type: tcp}, server_timeout: 2s, retry_timeouts: false}
       second: {nodes: [app2], port: 3000, check: *check}
+      sticky: {nodes: [app1, app2], port: 3000, check: *check, sticky: source}
       web: {nodes: [app1, app2], port: 80}
       spare:
         port: 3010
@@ -73,6 +79,7 @@ load_balancers:
     <<: *balancer
     engine: nginx
     nodes: [lb2]
+    config: "# none"
 web:
   nginx: {nodes: [app1], upstream: "http://127.0.0.1:3000"}
   apache: {nodes: [app2], engine: apache, upstream: "http://127.0.0.1:3000"}
@@ -166,6 +173,18 @@ def test_servers_can_be_outside_of_the_cluster(address: str) -> None:
 def test_redirect_has_exceptions(address: str) -> None:
     assert protocols.request((address, 80), "/status")[0] == 200
     assert protocols.request((address, 80), "/other")[0] == 308
+
+
+@pytest.mark.parametrize("host", ["shop.example.com", "[2001:db8::1]"])
+@pytest.mark.parametrize("port", ["", ":80"])
+def test_redirect_keeps_the_host(address: str, host: str, port: str) -> None:
+    assert protocols.location((address, 80), "/a?b", host + port) == f"https://{host}/a?b"
+
+
+@pytest.mark.parametrize("client", ["192.0.2.7", "2001:db8::7"])
+def test_a_sticky_client_stays_with_its_server(address: str, client: str) -> None:
+    servers = {re.findall(r"app\d", protocols.proxied((address, 91), client))[0] for _ in range(6)}
+    assert len(servers) == 1
 
 
 @pytest.mark.parametrize(("asked", "name"), [("www.example.com", "*.example.com"), ("a.example.org",) * 2])

@@ -13,6 +13,17 @@ __haproxy_wait_script_text: >-
   {{ lookup('cluster.core.template', 'wait_for_server.lua.j2') if __haproxy_needs_wait_script else '' }}
 __haproxy_wait_seconds: 5
 
+# Whether clients can have IPv6 addresses: a frontend listens on one, or accepts the PROXY protocol.
+__haproxy_has_ipv6_clients: >-
+  {{ haproxy_frontends | map(attribute='binds') | flatten | select('search', ':.*:') | list | length > 0
+     or haproxy_frontends | map(attribute='accept_proxy', default=false) is any }}
+
+# Whether the user's own lines have a regular expression. haproxy compiles each to machine code, and does not start if its
+# sandbox forbids that. The pattern matches all keywords that take one, such as path_reg, regsub, replace-path and rstatus.
+__haproxy_has_regular_expressions: >-
+  {{ ((haproxy_frontends + haproxy_backends) | map(attribute='config', default='') | list + [haproxy_extra_config]) | join(' ')
+     is search('(\b|_)reg(m|sub)?\b|\breplace-|\br(binary|status|string)\b') }}
+
 # Pages for clients while no server of a backend is up.
 __haproxy_pages: /etc/haproxy/pages
 

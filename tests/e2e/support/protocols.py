@@ -3,6 +3,7 @@
 import socket
 import ssl
 import time
+from contextlib import closing
 from http.client import HTTPConnection
 
 from .application import DATA, END_HEADERS, END_STREAM, HEADERS, SETTINGS, frame
@@ -22,6 +23,13 @@ def request(
         return answer.status, answer.read().decode()
     finally:
         connection.close()
+
+
+def location(address: tuple[str, int], path: str, host: str) -> str:
+    """Return the URL to which a request is redirected."""
+    with closing(HTTPConnection(*address, timeout=SECONDS)) as connection:
+        connection.request("GET", path, headers={"Host": host})
+        return connection.getresponse().getheader("Location", "")
 
 
 def websocket(address: tuple[str, int], silence: float) -> bytes:
@@ -108,6 +116,7 @@ def certificate(address: tuple[str, int], name: str) -> bytes:
 def proxied(address: tuple[str, int], client: str) -> str:
     """Send a request with a PROXY protocol header that names `client`, and return the response."""
     with socket.create_connection(address, timeout=SECONDS) as connection:
-        header = f"PROXY TCP4 {client} {address[0]} 5000 {address[1]}\r\n"
+        family, server = ("TCP6", "2001:db8::1") if ":" in client else ("TCP4", address[0])
+        header = f"PROXY {family} {client} {server} 5000 {address[1]}\r\n"
         connection.sendall(f"{header}GET / HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n".encode())
         return connection.makefile().read()
