@@ -6,6 +6,7 @@ import ssl
 import urllib.request
 
 import metrics_client
+import pytest
 import sandbox
 import units
 
@@ -34,6 +35,7 @@ COLLECT = {
     "memory": "grep VmRSS /proc/$(systemctl show -P MainPID prometheus)/status",
 }
 MEGABYTES = 300
+LONGEST_AWAITED_INTERVAL = 15  # seconds; with a longer one, ASKING can end before the first scrape of a target
 
 
 def stranger(node):
@@ -80,8 +82,12 @@ def test_all_targets_answer(node, observed):
         for target in job["targets"]
     }
     assert set(known) == expected
-    silent = {key: each["lastError"] for key, each in known.items() if each["health"] != "up"}
+    silent = {key: each["lastError"] for key, each in known.items() if each["health"] == "down"}
     assert not silent
+    pending = [key for key, each in known.items() if each["health"] != "up"]
+    if pending and (interval := node.vars["prometheus_interval_seconds"]) > LONGEST_AWAITED_INTERVAL:
+        pytest.skip(f"Prometheus has not asked {len(pending)} targets yet; verify again in {interval} s")
+    assert not pending
 
 
 def test_all_rules_are_loaded(node, observed):
