@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator
 
-from cluster_cli.contract.alerts import NOT_URGENT, Alert, absent, urgent_seconds
+from cluster_cli.contract.alerts import NOT_URGENT, Alert, urgent_seconds
 from cluster_cli.services.caches.memcached import found_caches
 from cluster_cli.services.caches.variables import redis_caches
 from cluster_cli.topology.model import Topology
@@ -23,7 +23,7 @@ def alerts(topology: Topology, monitoring: Monitoring) -> Iterator[Alert]:
         return
     yield Alert(
         "CacheNoPrimary",
-        absent("cluster_cache_primary", "cache", caches),
+        " or ".join(no_primary(name, cache.min_replicas_to_write) for name, cache in caches.items()),
         "critical",
         "no node of cache <cache> takes writes",
         now,
@@ -50,3 +50,11 @@ def alerts(topology: Topology, monitoring: Monitoring) -> Iterator[Alert]:
             "cache <cache> on <instance> uses <value> % of its memory limit, and will refuse writes at 100 %",
             now,
         )
+
+
+def no_primary(cache: str, min_replicas: int) -> str:
+    """Return PromQL that has a result if a cache has no primary with enough replicas to accept writes."""
+    writable = f'cluster_cache_primary{{cache="{cache}"}} == 1'
+    if min_replicas:
+        writable += f" unless on (instance, cache) cluster_cache_replicas < {min_replicas}"
+    return f'label_replace(absent({writable}), "cache", "{cache}", "", "")'

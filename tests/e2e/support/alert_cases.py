@@ -349,6 +349,18 @@ CASES: tuple[Case, ...] = (
         {'cluster_cache_primary{instance="rep1",cache="sessions"}': always(1)},
         {"cache": "sessions"},
     ),
+    Case(
+        "CacheNoPrimary",
+        {
+            'cluster_cache_primary{instance="rep1",cache="sessions"}': always(1),
+            'cluster_cache_replicas{instance="rep1",cache="sessions"}': always(0),
+        },
+        {
+            'cluster_cache_primary{instance="rep1",cache="sessions"}': always(1),
+            'cluster_cache_replicas{instance="rep1",cache="sessions"}': always(1),
+        },
+        {"cache": "sessions"},
+    ),
     Case("CacheServerDown", *one("cluster_cache_up", 0, 1, instance="rep1", cache="sessions")),
     Case("CacheReplicaDisconnected", *one("cluster_cache_connected", 0, 1, instance="rep1", cache="sessions")),
     Case("CacheNoFailover", *one("cluster_cache_majority", 0, 1, instance="rep1", cache="sessions")),
