@@ -130,9 +130,17 @@ def authority(cluster: Path) -> None:
     from cluster_cli.security.certificates.cluster_certificates import tls_authority_of
     from cluster_cli.services.certificates.reading import fingerprint, read_chain
 
-    text = tls_authority_of(Workspace.open(cluster)).root_certificate()
+    found = tls_authority_of(Workspace.open(cluster))
+    is_new = not found.exists()
+    text = found.root_certificate()
     click.echo(text, nl=False)
     click.echo(f"SHA-256 fingerprint: {fingerprint(read_chain(text)[0])}", err=True)
+    if is_new:
+        click.echo(
+            f"warning: this CA is new, and no node uses it yet; it was stored in {found.secrets.path}\n"
+            "next: cluster up; but if the nodes already have certificates, restore the original file first",
+            err=True,
+        )
 
 
 @command.command(short_help="Create a client certificate for your browser.")

@@ -58,6 +58,10 @@ class TlsAuthority:
         )
         return Authority.read(self.secrets.get(TLS_ISSUING), TLS_ISSUING)
 
+    def exists(self) -> bool:
+        """Return whether the authority has been created."""
+        return bool(self._values())
+
     def root_certificate(self) -> str:
         """Return the certificate of the root (PEM), which clients trust. Create the authority if necessary."""
         return to_text([self.issuing().root])
