@@ -64,7 +64,7 @@ def show(options: argparse.Namespace) -> int:
     services = tuple(map(service_name, options.service))
     query = Query(timestamp(after), until, tuple(options.node), services, options.security)
     if options.follow:
-        follow(query, STORED)
+        follow(query, STORED, after)
     else:
         sys.stdout.writelines(records(query, STORED, after))
     return 0
@@ -171,12 +171,15 @@ def unique(unsorted: list[str]) -> list[str]:
     return [line for line, _ in groupby(sorted(unsorted))]
 
 
-def follow(query: Query, stored: Mapping[str, Path]) -> None:
-    """Print new records until the reader of the output is gone."""
+def follow(query: Query, stored: Mapping[str, Path], after: float) -> None:
+    """Print the latest records, then new ones until the reader of the output is gone.
+
+    Files that were last modified before `after` (in seconds since the epoch) are skipped at the start.
+    """
     follower = Follower(query, stored)
     output = select.poll()
     output.register(sys.stdout, 0)
-    new = records(query, stored)[-INITIAL_RECORDS:]
+    new = records(query, stored, after)[-INITIAL_RECORDS:]
     while not output.poll(0):
         sys.stdout.writelines(new)
         sys.stdout.flush()
