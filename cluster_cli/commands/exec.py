@@ -66,7 +66,9 @@ def command(
     hosts = [workspace.host(name) for name in nodes] or list(workspace.group(group))
     text = words[0] if len(words) == 1 else shlex.join(words)
     with noted(workspace, "exec", {"nodes": [host.name for host in hosts], "words": text}, locked=False) as link:
-        answers = ssh.on_all(hosts, lambda host: ssh.run(host, text, sudo=sudo, timeout=timeout))
+        answers = ssh.on_all(
+            hosts, lambda host: ssh.run(host, text, sudo=sudo, timeout=timeout, partial_output=True)
+        )
         link.code = Exit.OK if all(answer.rc == 0 for answer in answers.values()) else Exit.FAILED
     if output == "json":
         rows = {name: asdict(answer) for name, answer in answers.items()}

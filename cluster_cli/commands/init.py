@@ -3,6 +3,7 @@
 import json
 import os
 import re
+import shlex
 from contextlib import AbstractContextManager, nullcontext
 from itertools import count
 from pathlib import Path
@@ -107,7 +108,8 @@ def command(
         text = templates.text(template, chosen)
     write_topology(directory, text)
     click.echo(f"written: {path}")
-    click.echo(f"next: edit it, then cluster validate {directory}, then cluster up {directory}", err=True)
+    folder = shlex.quote(str(directory))
+    click.echo(f"next: edit it, then cluster validate {folder}, then cluster up {folder}", err=True)
 
 
 def fetch_files(directory: Path, node: str, sheet: Path | None, ssh_key: Path | None) -> None:
@@ -121,7 +123,7 @@ def fetch_files(directory: Path, node: str, sheet: Path | None, ssh_key: Path | 
         key = click.prompt("recovery key", hide_input=True, err=True).strip()
     workspace = restore_from_node(directory, node, key, ssh_key)
     click.echo(f"topology, secrets and certificate authorities of {workspace.topology.name} are in {directory}")
-    click.echo(f"next: cluster status {directory}", err=True)
+    click.echo(f"next: cluster status {shlex.quote(str(directory))}", err=True)
 
 
 def chosen_name(directory: Path, name: str | None) -> str:

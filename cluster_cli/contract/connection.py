@@ -1,5 +1,7 @@
 """Ansible's connection settings of a node."""
 
+import re
+import shlex
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
@@ -11,6 +13,7 @@ from cluster_cli.topology.files import resolve_path
 from cluster_cli.topology.model import Node, Ssh, Topology
 
 SSH_PORT = 22
+SEPARATORS = re.compile(r"""[\s"'\\]""")  # characters that split or quote words, for ssh and for Ansible
 
 
 @dataclass(frozen=True)
@@ -55,10 +58,16 @@ def ssh_of(topology: Topology, node: Node) -> Ssh:
     return topology.ssh.model_copy(update=own) if own else topology.ssh
 
 
+def path_option(name: str, path: str | Path) -> str:
+    """Return an SSH option whose value is a path. The path is quoted if it contains a space or a quote."""
+    escaped = re.sub(r'["\\]', r"\\\g<0>", str(path))
+    return f'{name}="{escaped}"' if SEPARATORS.search(escaped) else f"{name}={escaped}"
+
+
 def ssh_options(access: Access, ssh: Ssh, *, is_lab: bool) -> list[str]:
     """Return the options for all SSH connections. Host keys are always checked against `access.known_hosts`."""
     options = [
-        f"UserKnownHostsFile={access.known_hosts}",
+        path_option("UserKnownHostsFile", access.known_hosts),
         "GlobalKnownHostsFile=/dev/null",
         "StrictHostKeyChecking=yes",
         "HashKnownHosts=no",
@@ -98,7 +107,9 @@ def connection_vars(topology: Topology, access: Access, name: str, address: str)
         "ansible_python_interpreter": "/usr/bin/python3",
         "ansible_host_key_checking": True,
         "ansible_control_path_dir": access.sockets,
-        "ansible_ssh_common_args": " ".join(f"-o {option}" for option in options),
+        "ansible_ssh_common_args": " ".join(
+            f"-o {shlex.quote(option) if SEPARATORS.search(option) else option}" for option in options
+        ),
     }
     if key:
         variables["ansible_ssh_private_key_file"] = str(resolve_path(Path(access.topology), key))

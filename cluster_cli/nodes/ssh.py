@@ -1,5 +1,6 @@
 """Run commands on nodes over the SSH connections that Ansible uses, in parallel."""
 
+import shlex
 import subprocess
 from collections.abc import Callable, Iterable
 from concurrent.futures import ThreadPoolExecutor
@@ -8,6 +9,7 @@ from pathlib import Path
 from typing import TypeVar
 
 from cluster_cli.base.errors import Exit
+from cluster_cli.contract.connection import path_option
 from cluster_cli.contract.host import Host
 
 PARALLEL = 16
@@ -41,9 +43,9 @@ def argv(host: Host, *options: str, tty: bool = False) -> list[str]:
         "ssh",
         *(word for option in options for word in ("-o", option)),
     ]  # ssh uses the first value of an option, so these override the options below
-    words += ["-o", f"ControlPath={known['ansible_control_path_dir']}/%C"]
+    words += ["-o", path_option("ControlPath", f"{known['ansible_control_path_dir']}/%C")]
     words += ["-o", "ControlMaster=auto", "-o", "ControlPersist=60s", "-o", "LogLevel=ERROR"]
-    words += str(known["ansible_ssh_common_args"]).split()
+    words += shlex.split(str(known["ansible_ssh_common_args"]))
     if "ansible_ssh_private_key_file" in known:
         words += ["-i", str(Path(known["ansible_ssh_private_key_file"]).expanduser())]
     words += ["-p", str(known["ansible_port"]), "-l", str(known["ansible_user"])]
@@ -58,8 +60,12 @@ def run(
     timeout: float = 20,
     sudo: bool = True,
     options: Iterable[str] = (),
+    partial_output: bool = False,
 ) -> Answer:
-    """Run a shell command on a node, by default as root. The timeout is in seconds."""
+    """Run a shell command on a node, by default as root.
+
+    The timeout is in seconds. The output of a command that times out is returned only with `partial_output`.
+    """
     try:
         done = subprocess.run(
             [*argv(host, *options), as_root(host, command) if sudo else command],
@@ -70,9 +76,15 @@ def run(
             timeout=timeout,
             check=False,
         )
-    except subprocess.TimeoutExpired:
-        return Answer(host.name, 124, "", f"no answer within {timeout:g} s")
+    except subprocess.TimeoutExpired as late:
+        out, err = (whole_lines(late.stdout), whole_lines(late.stderr)) if partial_output else ("", "")
+        return Answer(host.name, 124, out, f"{err}no answer within {timeout:g} s")
     return Answer(host.name, done.returncode, done.stdout, done.stderr)
+
+
+def whole_lines(output: bytes | None) -> str:
+    """Return the output of an interrupted command as text in which every line ends with a newline."""
+    return "".join(f"{line}\n" for line in (output or b"").decode(errors="replace").splitlines())
 
 
 def as_root(host: Host, command: str) -> str:
@@ -105,6 +117,6 @@ def close_all(hosts: Iterable[Host]) -> None:
 
 def close(socket: Path) -> None:
     """Stop a shared SSH connection from accepting new commands."""
-    words = ["ssh", "-O", "stop", "-o", f"ControlPath={socket}", "none"]
+    words = ["ssh", "-O", "stop", "-o", path_option("ControlPath", socket), "none"]
     subprocess.run(words, capture_output=True, check=False, timeout=10)
     socket.unlink(missing_ok=True)

@@ -1,5 +1,6 @@
 """Read a topology file, and report all problems with their lines and columns."""
 
+import shlex
 from collections.abc import Callable, Iterable, Iterator
 from dataclasses import replace
 from pathlib import Path
@@ -31,7 +32,7 @@ class TopologyError(ClusterError):
         count = f"{len(problems)} problems" if len(problems) > 1 else "1 problem"
         super().__init__(
             f"{count} in {path}; nothing was changed",
-            hint=f"fix the file, then: cluster validate {path}",
+            hint=f"fix the file, then: cluster validate {shlex.quote(str(path))}",
             code=Exit.USAGE,
         )
 

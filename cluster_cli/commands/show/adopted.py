@@ -1,5 +1,6 @@
 """The result of `cluster adopt`."""
 
+import shlex
 from collections.abc import Iterable
 from pathlib import Path
 
@@ -27,7 +28,7 @@ def show_adopted(adopted: Adopted, path: Path) -> None:
     click.echo(f"written: {path}")
     for problem in adopted.problems:
         click.echo(f"{path}:{problem.partition(':')[2]}", err=True)
-    folder = path.parent
+    folder = shlex.quote(str(path.parent))
     if adopted.problems:
         click.echo(f"next: correct the lines above, then: cluster validate {folder}", err=True)
         return

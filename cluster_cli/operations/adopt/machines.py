@@ -1,6 +1,7 @@
 """Read the state of machines over SSH, in one round trip each. A machine is given as an ssh destination."""
 
 import json
+import shlex
 import subprocess
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
@@ -114,7 +115,7 @@ def host(destination: str, known: Mapping[str, str], options: Sequence[str], soc
         "ansible_user": known["user"],
         "ansible_become": known["user"] != "root",
         "ansible_control_path_dir": sockets,
-        "ansible_ssh_common_args": " ".join([*options, "-o", "BatchMode=yes", "-o", "ConnectTimeout=10"]),
+        "ansible_ssh_common_args": shlex.join([*options, "-o", "BatchMode=yes", "-o", "ConnectTimeout=10"]),
     }
     return Host(destination, alias(destination), (), variables)
 
