@@ -1,4 +1,4 @@
-"""A failure in a separate stage (one in MAY_FAIL) fails the run, but stops no other stage."""
+"""What `up` does after a failure. One in a separate stage (MAY_FAIL) fails the run, but stops no other stage."""
 
 from dataclasses import replace
 from unittest.mock import MagicMock
@@ -7,7 +7,7 @@ import pytest
 
 from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.base.events import TaskEnded
-from cluster_cli.operations.up import install_certificates, to_verify
+from cluster_cli.operations.up import install_certificates, to_verify, up
 from cluster_cli.render.stages import MAY_FAIL, STAGES, stages_for
 from cluster_cli.runs.outcome import Outcome
 from cluster_cli.runs.runner import Converged
@@ -58,3 +58,20 @@ def test_a_failed_separate_stage_is_not_verified() -> None:
     assert to_verify(only, Converged(), GROUPS, everything=False) == ["grafana"]
     assert to_verify(only, failed("grafana"), GROUPS, everything=False) is None
     assert to_verify((), Converged(), GROUPS, everything=False) == []
+
+
+@pytest.mark.parametrize("lost", [(), ("web1",)])
+def test_nodes_are_removed_only_if_no_node_was_lost(
+    monkeypatch: pytest.MonkeyPatch, lost: tuple[str, ...]
+) -> None:
+    for name in ("make_secrets", "start_nodes", "contact_all", "inspect", "replace_services", "work_of"):
+        monkeypatch.setattr(f"cluster_cli.operations.up.{name}", MagicMock())
+    for name in ("keep_own_files", "forget", "record"):
+        monkeypatch.setattr(f"cluster_cli.operations.up.{name}", MagicMock())
+    run, remove = MagicMock(), MagicMock()
+    monkeypatch.setattr("cluster_cli.operations.up.stages_for", lambda *_: ())
+    monkeypatch.setattr("cluster_cli.operations.up.apply", lambda *_, **__: Converged(unreachable=lost))
+    monkeypatch.setattr("cluster_cli.operations.up.remove", remove)
+    up(run, verifying=False, to_remove=["web3"])
+    postponed = [call.args[0].node for call in run.emit.call_args_list if "not removed" in call.args[0].text]
+    assert (remove.called, postponed) == ((False, ["web3"]) if lost else (True, []))

@@ -85,6 +85,15 @@ def test_the_record_of_a_move_goes_to_all_nodes_only_if_the_first_one_fails(monk
     assert asked == expected
 
 
+def test_a_promotion_fails_if_no_node_stores_it(monkeypatch):
+    live = SimpleNamespace(name="main-west", nodes=[], on_all=lambda *_: {})
+    monkeypatch.setattr(promote, "send_record", lambda *_: {"west1"})
+    promote.take_over(live, HEALTHY, PROMOTED)
+    monkeypatch.setattr(promote, "send_record", lambda *_: set())
+    with pytest.raises(ClusterError, match="main-west could not take the writes"):
+        promote.take_over(live, HEALTHY, PROMOTED)
+
+
 @pytest.mark.parametrize(
     ("module", "name", "found", "hint"),
     [
