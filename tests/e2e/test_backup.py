@@ -426,7 +426,7 @@ def test_an_unwritable_store_is_reported(shop: Shop, backups: Backups, trouble: 
         assert re.search("no room left" if trouble == "small" else "is it mounted|unable to open", why), why
         wait_for(
             "the status to report a failed fetch of the binary logs",
-            lambda: backups.state()["binlogs"].get("bad"),
+            lambda: backups.state().get("binlogs", {}).get("bad"),
             PATIENCE,
             every=1,
         )
