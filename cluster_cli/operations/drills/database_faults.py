@@ -30,7 +30,21 @@ def blocked_logins(victim: Victim) -> Request:
     return several({"fault": "cut", "from": replicas}, change)
 
 
+def cut_all_links(victim: Victim) -> Request:
+    """Return the request to drop the packets between a node and all other members of its group."""
+    members = {node for group in victim.target.members for node in group.nodes}
+    return {"fault": "cut", "from": victim.addresses(members - {victim.host.name})}
+
+
 DATABASE_FAULTS = (
+    Fault(
+        "all-links-cut",
+        "no member of the group can reach another one",
+        cut_all_links,
+        applies=lambda target: target.relays_messages,
+        needs_force="the group refuses writes until its members can reach each other again",
+        nodes=0,
+    ),
     Fault(
         "data-lost",
         "{unit} on {node} starts without its data, and later with outdated data",

@@ -49,6 +49,12 @@ LOG_FAULTS = (
         "up to 128 of the node's records can be lost",
     ),
     sender_fault(
+        "killed-with-backlog",
+        "{unit} on {node} crashes while it reaches no receiver",
+        several(RECEIVERS_DOWN, PAUSE, {"fault": "kill", "units": [SENDER]}),
+        "up to 128 of the node's records can be lost",
+    ),
+    sender_fault(
         "receivers-untrusted",
         "{unit} on {node} rejects the certificates of the receivers",
         edited(r"tls\.permittedPeer=\[[^]]*]", 'tls.permittedPeer=["cluster-drill"]'),

@@ -1,15 +1,18 @@
 """The list of drills follows from the topology, and says which ones the cluster would not survive."""
 
 from datetime import datetime
+from pathlib import Path
 
 import pytest
 
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.operations.drills.catalogue import Drill, chosen, document, drills
 from cluster_cli.operations.drills.consent import is_open, refuse
+from cluster_cli.operations.drills.fault import Victim
 from cluster_cli.operations.drills.guard import remaining
 from cluster_cli.operations.drills.watch import Sample, changes
 from cluster_cli.render.load import parse
+from cluster_cli.render.workspace import Workspace
 from cluster_cli.topology.slo import DrillWindow
 
 TOPOLOGY = """
@@ -86,6 +89,17 @@ def test_a_repository_is_damaged_in_its_own_directory() -> None:
 def test_only_one_of_three_galera_copies_can_be_lost(database: str, expected: bool) -> None:
     found = known(TOPOLOGY.replace("nodes: [a, b, c], through", f"{database}, through"))
     assert [bool(drill.needs_force) for drill in found if drill.fault.name == "data-lost"] == [True] * expected
+
+
+@pytest.mark.parametrize("database", ["nodes: [a, b, c]", "nodes: [a, b], arbiter: c"])
+def test_cutting_all_links_includes_the_arbiter_and_needs_force(database: str, tmp_path: Path) -> None:
+    """An arbiter would otherwise relay the messages of the data nodes."""
+    (tmp_path / "topology.yml").write_text(TOPOLOGY.replace("nodes: [a, b, c], through", f"{database}, through"))
+    workspace = Workspace.open(tmp_path)
+    [found] = chosen(drills(workspace.topology), ["database/main/all-links-cut"], None, 1)
+    request = found.fault.request(Victim(found.target, workspace.host("a"), workspace))
+    assert request["from"] == [workspace.host(node).address for node in ("b", "c")]
+    assert (found.usual, found.survivable) == (False, False)
 
 
 def test_corrupted_data_needs_a_takeover_only_where_the_nodes_elect_a_writer() -> None:
