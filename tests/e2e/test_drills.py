@@ -4,13 +4,24 @@ It takes about 80 minutes, so only `make drill` runs it.
 """
 
 from collections.abc import Iterator
+from pathlib import Path
 
 import pytest
 
 from .conftest import Stack, running
 from .support.command import cluster
 from .support.data_tier import only_in_drills
-from .support.drills import FAULT, ROWS, drill, end_and_lose_nothing, meet_the_objectives, remains, targets
+from .support.drills import (
+    FAULT,
+    ROWS,
+    drill,
+    end_and_lose_nothing,
+    kill_drill,
+    meet_the_objectives,
+    remains,
+    targets,
+)
+from .support.status_page import Browser
 
 pytestmark = only_in_drills
 
@@ -39,6 +50,8 @@ FORCED = (
     "load-balancer/edge/port-blocked",
     "load-balancer/edge/servers-cut-off",
     "load-balancer/edge/two-nodes-killed",
+    "load-balancer/edge/all-nodes-killed",
+    "database/main/all-links-cut",
     "database/main/certificate-expired",
     "database/main/two-nodes-killed",
     "database/main/all-nodes-killed",
@@ -67,7 +80,7 @@ def test_each_drill_meets_the_objectives(shop: Stack, target: str) -> None:
 @pytest.mark.parametrize("name", FORCED)
 def test_a_fault_that_interrupts_clients_ends_and_loses_no_write(shop: Stack, name: str) -> None:
     # If all its nodes fail, a cache keeps only its last snapshot.
-    end_and_lose_nothing(shop, name, *(["cache sessions: "] if name.endswith("all-nodes-killed") else []))
+    end_and_lose_nothing(shop, name, *(["cache sessions: "] if name == "database/main/all-nodes-killed" else []))
 
 
 @pytest.mark.parametrize("name", SURVIVED)
@@ -77,7 +90,12 @@ def test_a_fault_that_harms_data_meets_the_objectives(shop: Stack, name: str) ->
 
 @pytest.mark.parametrize(
     ("fault", "fewest", "most"),
-    [("queue-full", 100, 400), ("stopped-with-backlog", 0, 128), ("receivers-untrusted", 0, 400)],
+    [
+        ("queue-full", 100, 400),
+        ("stopped-with-backlog", 0, 128),
+        ("killed-with-backlog", 0, 128),
+        ("receivers-untrusted", 0, 400),
+    ],
 )
 def test_a_sender_loses_only_the_documented_records(shop: Stack, fault: str, fewest: int, most: int) -> None:
     """The client writes 300 records during the fault."""
@@ -94,10 +112,27 @@ def test_a_drill_keeps_the_restored_copy_of_a_user(shop: Stack) -> None:
     assert cluster("restore", "main", "--discard", "-C", shop.folder).code == 0
 
 
+def test_the_backup_of_a_killed_drill_is_repeated(shop: Stack) -> None:
+    """The cluster is healthy again only after a backup has succeeded. The test takes about a minute."""
+    shop.settle()
+    kill_drill(shop, "backup/main/repository-damaged", "fault", 10)
+
+
 def test_clients_can_run_on_a_node(shop: Stack) -> None:
     done = drill(shop, "load-balancer/edge/node-killed", "--clients-on", "db2")
     meet_the_objectives(done)
     assert [each["lost"] for each in done.json["drills"][0]["clients"]] == [None, 0, 0]
+
+
+def test_status_and_its_page_show_the_last_drill(shop: Stack, tmp_path: Path) -> None:
+    name = "web/shop/process-stopped"
+    meet_the_objectives(drill(shop, name))
+    status = shop.status()
+    assert (status["drills"][0]["drill"], status["drills"][0]["verdict"]) == (name, "passed")
+    assert name in cluster("status", shop.folder).out
+    browser = Browser(shop, tmp_path)
+    assert browser.shown().runs[0] == (status["runs"][0]["run"], "ok")
+    assert name in browser.get()
 
 
 def test_the_backups_are_intact_after_all_drills(shop: Stack) -> None:

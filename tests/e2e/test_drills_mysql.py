@@ -47,6 +47,14 @@ databases:
     settings: {innodb_buffer_pool_size: 64M, performance_schema: "OFF"}
 logs: {nodes: [log1, log2]}
 """
+FORCED = (
+    "database/main/port-blocked",
+    "database/main/certificate-expired",
+    "database/main/two-nodes-killed",
+    "database/main/all-nodes-killed",
+    "load-balancer/edge/servers-cut-off",
+    "logs/receivers/all-nodes-killed",
+)
 
 
 @pytest.fixture(scope="module")
@@ -76,6 +84,6 @@ def test_both_receivers_get_all_records(shop: Stack, fault: str) -> None:
     meet_the_objectives(drill(shop, f"logs/receivers/{fault}"))
 
 
-@pytest.mark.parametrize("fault", ["port-blocked", "certificate-expired", "two-nodes-killed", "all-nodes-killed"])
-def test_a_fault_that_interrupts_clients_ends_and_loses_no_write(shop: Stack, fault: str) -> None:
-    end_and_lose_nothing(shop, f"database/main/{fault}")
+@pytest.mark.parametrize("name", FORCED)
+def test_a_fault_that_interrupts_clients_ends_and_loses_no_write(shop: Stack, name: str) -> None:
+    end_and_lose_nothing(shop, name)

@@ -1,0 +1,65 @@
+"""`cluster drill` with full disks. A lab refuses these drills, so they run on machines with disks in memory.
+
+No other test gives them a verdict from clients. It takes about ten minutes, so only `make drill` runs it.
+"""
+
+from collections.abc import Iterator
+
+import pytest
+import yaml
+
+from .conftest import Stack
+from .support import machines
+from .support.backup_lab import Backups
+from .support.command import cluster, wait_for
+from .support.data_tier import only_in_drills
+from .support.drills import drill, meet_the_objectives
+
+pytestmark = only_in_drills
+
+SERVICES = """
+load_balancers:
+  edge:
+    nodes: [bak1, lb1]
+    virtual_ips: [{address: 10.89.181.100}]
+databases:
+  main:
+    nodes: [db1, db2, db3]
+    through: edge
+    settings: {innodb_buffer_pool_size: 64M, performance_schema: "OFF"}
+logs: {nodes: [bak1]}
+backup: {nodes: [bak1], store: {path: /srv/copies}}
+"""
+# Each directory that a drill fills must be a mount point. Otherwise, the drill would fill the disk of the host.
+DISKS = {
+    "db1": ("/var/lib/mysql", "/var/lib/private/cluster-log-sender"),
+    "db2": ("/var/lib/mysql",),
+    "db3": ("/var/lib/mysql",),
+    "bak1": ("/srv/copies", "/var/log/cluster"),
+    "lb1": (),
+}
+MOUNT = "mkdir -p -m 700 /var/lib/private && mkdir -p {0} && mount -t tmpfs -o size=1g,mode=755 none {0}"
+
+
+@pytest.fixture(scope="module")
+def shop(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Stack]:
+    folder = tmp_path_factory.mktemp("disks")
+    with machines.running(
+        "e2e-disks", "10.89.181.0/24", dict.fromkeys(DISKS, "bookworm"), folder / "key"
+    ) as found:
+        for node, paths in DISKS.items():
+            for path in paths:
+                mounted = found.run(node, MOUNT.format(path))
+                assert mounted.returncode == 0, mounted
+        (folder / "topology.yml").write_text(yaml.safe_dump(found.topology(), sort_keys=False) + SERVICES)
+        done = cluster("up", folder, "--yes", "-o", "json", timeout=1200)
+        assert done.code == 0, done
+        stack = Stack(folder, done)
+        wait_for("a full backup", lambda: Backups(stack).ids("full"), 300, every=2)
+        yield stack
+
+
+@pytest.mark.parametrize("target", ["database/main", "backup/main", "logs/receivers", "logs/sender"])
+def test_a_full_disk_meets_the_objectives(shop: Stack, target: str) -> None:
+    shop.settle()
+    meet_the_objectives(drill(shop, f"{target}/disk-full", "--force", "--yes"))
