@@ -1,6 +1,6 @@
 """`cluster drill --force` with a primary and its replicas. No other node takes over, so writes pause.
 
-No other test runs the command in this mode, or with an expired certificate of a frontend. It takes about seven
+No other test runs the command in this mode, or with an expired certificate of a frontend. It takes about twelve
 minutes, so only `make drill` runs it.
 """
 
@@ -43,6 +43,12 @@ def shop(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Stack]:
 )
 def test_the_primary_returns_and_loses_no_write(shop: Stack, fault: str) -> None:
     end_and_lose_nothing(shop, f"database/main/{fault}")
+
+
+def test_the_primary_returns_after_the_replicas_have_forgotten_their_connections(shop: Stack) -> None:
+    """This takes 20 s. If their firewalls then dropped the primary's packets, it would hang for 15 minutes."""
+    row = end_and_lose_nothing(shop, "database/main/node-cut-off", options=("--seconds", "30"))
+    assert row["moments"]["healthy"] < 120
 
 
 def test_a_second_writable_node_fails_a_drill(shop: Stack) -> None:

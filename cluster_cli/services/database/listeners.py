@@ -30,7 +30,18 @@ def listeners(topology: Topology) -> Iterator[Listener]:
             sources = balancers if database.through else clients(topology)
             sources += () if database.mode == "galera" else members  # replicas use the same port as clients
             sources += nodes(topology, (*database.standby, *other_site_nodes(topology, name)))
-            yield Listener(path, node, DATABASE_PORT, f"database {name}", server, sources, address_of.get(node))
+            yield Listener(
+                path,
+                node,
+                DATABASE_PORT,
+                f"database {name}",
+                server,
+                sources,
+                address_of.get(node),
+                # When a replica reconnects, a MariaDB primary waits until its former connection has ended. Until
+                # then, nobody can log in. Without a reset, TCP gives up after 15 minutes.
+                needs_resets=database.mode == "replication",
+            )
             checkers = nodes(topology, balancers_using(topology, node, DOORBELL))
             yield Listener(
                 path, node, DOORBELL, f"health checks of {node}", "python3", checkers, address_of.get(node)

@@ -22,9 +22,11 @@ def firewall_vars(cluster: Cluster, name: str) -> dict[str, Any]:
     """Return a node's firewall variables, even if the firewall is disabled: the role then removes the firewall."""
     topology = cluster.topology
     enabled = topology.firewall.enabled
+    resets = reset_rules(cluster, name) if enabled else []
     return {
         "firewall_enabled": enabled,
         "firewall_rules": rules(cluster, name) if enabled else [],
+        **({"firewall_resets": resets} if resets else {}),
         "firewall_rollback": -(-topology.firewall.rollback // SECOND),
     }
 
@@ -54,6 +56,18 @@ def port_rule(topology: Topology, protocol: str, port: int, address: str, listen
         "sources": sources,
         "limited": any(listener.limited for listener in listeners),
     }
+
+
+def reset_rules(cluster: Cluster, name: str) -> list[Rule]:
+    """Return the ports of other nodes whose stale connections this node resets."""
+    by_node = cluster.listeners_by_node()
+    services = {listener.path for listener in by_node.get(name, ()) if listener.needs_resets}
+    others = (listener for node in by_node if services and node != name for listener in by_node[node])
+    return [
+        {"address": str(listener.address), "port": listener.port}
+        for listener in others
+        if listener.needs_resets and listener.path in services and listener.address
+    ]
 
 
 def is_ipv6(text: str) -> bool:

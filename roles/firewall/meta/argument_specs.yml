@@ -43,6 +43,19 @@ argument_specs:
             required: true
             description: >-
               Whether to limit the rate of new connections from each source (see firewall_limit_rate and firewall_limit_burst).
+      firewall_resets:
+        type: list
+        elements: dict
+        description: Servers whose packets get a TCP reset, instead of being dropped, if they belong to no connection.
+        options:
+          address:
+            type: str
+            required: true
+            description: Address of the server.
+          port:
+            type: int
+            required: true
+            description: TCP port of the server.
       firewall_rollback:
         type: int
         description: Seconds after which the old rules are restored, unless the control machine has opened a new connection.

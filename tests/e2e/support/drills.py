@@ -3,6 +3,7 @@
 import os
 import signal
 import time
+from collections.abc import Sequence
 from contextlib import suppress
 from pathlib import Path
 from typing import Any
@@ -55,10 +56,10 @@ def meet_the_objectives(done: Done) -> None:
     assert done.code == 0, done
 
 
-def end_and_lose_nothing(stack: Stack, name: str, *allowed: str) -> dict[str, Any]:
+def end_and_lose_nothing(stack: Stack, name: str, *allowed: str, options: Sequence[str] = ()) -> dict[str, Any]:
     """Force a drill, and return its result. It may fail only for an outage, or a reason with an `allowed` text."""
     stack.settle()
-    [row] = drill(stack, name, "--force").json["drills"]
+    [row] = drill(stack, name, "--force", *options).json["drills"]
     assert row["moments"]["healthy"] is not None, row["reasons"]
     assert row["unmeasured"] == {}
     expected = ("the objective is", *allowed)

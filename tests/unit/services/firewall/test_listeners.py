@@ -141,6 +141,17 @@ def test_additional_ports_are_merged() -> None:
     assert "tcp_9000" not in {each["name"] for each in rules(cluster_of(parse(text)), "lb1")}
 
 
+@pytest.mark.parametrize(
+    ("mode", "node", "addresses"),
+    [("replication", "a", ["10.0.0.2", "10.0.0.3"]), ("replication", "d", []), ("galera", "a", [])],
+)
+def test_only_nodes_with_replication_reset_stale_connections(mode: str, node: str, addresses: list[str]) -> None:
+    nodes = ", ".join(f"{name}: {{address: 10.0.0.{number}}}" for number, name in enumerate("abcd", 1))
+    topology = parse(f"{EXISTING}nodes: {{{nodes}}}\ndatabases: {{main: {{mode: {mode}, nodes: [a, b, c]}}}}\n")
+    found = firewall_vars(cluster_of(topology), node).get("firewall_resets", [])
+    assert found == [{"address": address, "port": 3306} for address in addresses]
+
+
 def test_a_disabled_firewall_has_no_rules() -> None:
     topology = parse(f"{LAB}{NODES}firewall: {{enabled: false}}\n")
     assert firewall_vars(cluster_of(topology), "web1")["firewall_rules"] == []

@@ -217,13 +217,15 @@ def load(module):
         ledger.add("tables", [" ".join(firewall_rollback.TABLE)])
         is_first = not firewall_rollback.loaded_table(module)
         token = firewall_rollback.start(module, module.params["rollback"])
+        if is_first:  # before the rules are loaded, because they may reset a connection that they do not know
+            open_connections.track(module)
         rc, out, err = module.run_command(["nft", "-f", DRAFT])
         if rc != 0:
             firewall_rollback.cancel(module)
             module.fail_json(
                 msg=f"cannot load the new rules, so the previous ones stay in effect: {(err or out).strip()}"
             )
-        if is_first:
+        if is_first:  # again, for connections that were opened meanwhile
             open_connections.track(module)
     return {"token": token, "caller": client_connection()}
 
