@@ -58,6 +58,13 @@ FORCED = (
     "logs/receivers/certificate-expired",
     "logs/sender/certificate-expired",
 )
+# Why a forced drill may fail, besides the outage. The only monitoring node is one of the load balancers, and a
+# cache keeps only its last snapshot if all its nodes fail.
+OTHER_REASONS = {
+    "load-balancer/edge/two-nodes-killed": ["no alert noticed"],
+    "load-balancer/edge/all-nodes-killed": ["no alert noticed"],
+    "database/main/all-nodes-killed": ["cache sessions: "],
+}
 SURVIVED = (  # with --force
     "database/main/data-lost",
     "database/main/data-corrupted",
@@ -79,8 +86,7 @@ def test_each_drill_meets_the_objectives(shop: Stack, target: str) -> None:
 
 @pytest.mark.parametrize("name", FORCED)
 def test_a_fault_that_interrupts_clients_ends_and_loses_no_write(shop: Stack, name: str) -> None:
-    # If all its nodes fail, a cache keeps only its last snapshot.
-    end_and_lose_nothing(shop, name, *(["cache sessions: "] if name == "database/main/all-nodes-killed" else []))
+    end_and_lose_nothing(shop, name, *OTHER_REASONS.get(name, ()))
 
 
 @pytest.mark.parametrize("name", SURVIVED)
