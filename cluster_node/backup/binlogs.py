@@ -5,7 +5,7 @@ import json
 import secrets
 import tarfile
 import time
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import replace
 from itertools import chain
 from typing import Any
@@ -19,7 +19,7 @@ from cluster_node.backup.settings import Database, Settings, held
 from cluster_node.base.copy_source import CopySource, SourceError
 from cluster_node.base.errors import RefusedError
 from cluster_node.mysql import positions
-from cluster_node.mysql.source_selection import continuing, states, usable
+from cluster_node.mysql.source_selection import State, continuing, states, usable
 
 MAX_ABOUT_BYTES = 1 << 16  # size limit of about.json, the first file in the stream
 PURGED = 410  # the HTTP status with which a node reports that it has purged the requested logs
@@ -48,6 +48,7 @@ def fetch_after(
 ) -> Backup | None:
     """Fetch the binary logs after a position from the first node that can provide them."""
     nodes, errors = states(settings, database)
+    refuse_other_numbering(database["name"], {source.name: nodes[source] for source in usable(nodes)}, after)
     sources, purged = continuing(nodes, after), 0
     for source in sources:
         if positions.reaches(after, nodes[source]["position"]):
@@ -64,6 +65,18 @@ def fetch_after(
     all_agree = len(nodes) == len(database["nodes"]) and purged == len(sources)
     kind = GapError if lost and all_agree else RefusedError
     raise kind(f"no node of {database['name']} can continue after {after}: {reason}")
+
+
+def refuse_other_numbering(name: str, nodes: Mapping[str, State], after: str) -> None:
+    """Raise an error if the GTIDs of the nodes do not cover all writes since a position (see galera/numbering.py).
+
+    It is GapError if the nodes have corrected that, and otherwise RefusedError.
+    """
+    if wrong := ", ".join(node for node, state in nodes.items() if state.get("wrong_domain")):
+        hint = "run: cluster up --full --only database"
+        raise RefusedError(f"the writes to {name} are logged in the wrong GTID domain on {wrong}; {hint}")
+    if any(positions.skips_writes(state["position"], after) for state in nodes.values()):
+        raise GapError(f"the binary logs of {name} have a gap after {after}, because all its nodes had crashed")
 
 
 def fetch_from(

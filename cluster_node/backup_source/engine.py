@@ -51,6 +51,10 @@ class Engine(ABC):
         """Return whether the binary logs record the data's position. If not, a copy would get a wrong position."""
         return True
 
+    def uses_wrong_domain(self, server: Server) -> bool:  # noqa: ARG002 - only MariaDB needs the server
+        """Return whether the server logs changes in a GTID domain that backups do not follow."""
+        return False
+
     @abstractmethod
     def log_start(self, server: Server, name: str) -> str:
         """Return the position at which a binary log begins."""

@@ -23,6 +23,7 @@ BACKUP = [
 # although the data is newer.
 HAS_TWO_SITES = """SELECT COUNT(*) FROM information_schema.tables
     WHERE table_schema = 'mysql' AND table_name = 'cluster_site'"""
+LAST_OF_GALERA = "SELECT WSREP_LAST_SEEN_GTID()"
 FIRST_EVENTS = 500  # events to search for the first replicated change of a binary log
 
 
@@ -89,6 +90,10 @@ class MariaDB(Engine):
         applied = gtid.in_domain(text(server, "SELECT @@gtid_slave_pos"), domain)
         logged = in_domains_of(applied, text(server, self.position))
         return gtid.contains(text(server, self.history), applied) or gtid.distance(logged, applied) > 0
+
+    def uses_wrong_domain(self, server: Server) -> bool:
+        """See the base class, and galera/numbering.py."""
+        return bool(server.value("SELECT @@wsrep_on")) and text(server, LAST_OF_GALERA).startswith("0-")
 
     def log_start(self, server: Server, name: str) -> str:
         """See the base class."""

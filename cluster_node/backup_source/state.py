@@ -24,6 +24,7 @@ def state(engine: Engine, settings: Mapping[str, Any]) -> dict[str, Any]:
         version: The version of the server.
         position: The GTID position.
         history: The GTID state, which also covers earlier primaries.
+        wrong_domain: Whether the position ignores the latest changes, because they have the wrong GTID domain.
         lineage: An id of the data files, which changes when they are replaced.
     """
     with connect() as server:
@@ -34,6 +35,7 @@ def state(engine: Engine, settings: Mapping[str, Any]) -> dict[str, Any]:
             "version": text(server, "SELECT VERSION()"),
             "position": text(server, engine.position),
             "history": text(server, engine.history),
+            "wrong_domain": engine.uses_wrong_domain(server),
             "lineage": lineage(),
         }
 

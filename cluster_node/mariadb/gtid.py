@@ -8,6 +8,8 @@ Transaction ID".
 from collections.abc import Iterable, Mapping
 from typing import NamedTuple
 
+GAP = 10**9  # a jump of the sequence numbers by at least this much marks missing writes (galera/numbering.py)
+
 
 class Gtid(NamedTuple):
     """One transaction."""

@@ -42,6 +42,11 @@ def distance(ahead: str, behind: str) -> int:
     return gtid.distance(ahead, behind)
 
 
+def skips_writes(position: str, earlier: str) -> bool:
+    """Return whether the numbers jumped between two positions, to mark writes that have no number."""
+    return not is_set(position, earlier) and gtid.distance(position, earlier) >= gtid.GAP
+
+
 def joined(texts: Iterable[str]) -> str:
     """Combine positions, such as a node's applied and received ones, into one position without spaces."""
     all_texts = tuple(texts)

@@ -20,6 +20,7 @@ from cluster_cli.services.database.status import FENCES
 from cluster_node.drill.database import connect as patient
 from cluster_node.drill.database import trusting
 from cluster_node.drill.ledger import Ledger
+from cluster_node.mariadb import gtid
 
 from .conftest import Stack, running
 from .support import sysbench
@@ -243,6 +244,15 @@ def test_all_nodes_lost_at_once(database: Database, missing: bool, order: str) -
 
     gone = ", the writer's gone" if missing else ""
     assert database.under(f"all nodes killed{gone}, back {order}", fault).good
+    if database.mode == GALERA:
+        assert_same_numbering(database)
+
+
+def assert_same_numbering(galera: Database) -> None:
+    """Fail unless all nodes use the group's GTID domain, and those with the same id use the same numbers."""
+    last = {gtid.parse_one(galera.asked(node, "SELECT WSREP_LAST_SEEN_GTID()").strip()) for node in galera.nodes}
+    assert {each.domain for each in last} == {galera.live.host(galera.nodes[0]).vars["galera_domain_id"]}
+    assert len(last) == len({each.server for each in last}), last
 
 
 def recovered(database: Database, lost: str) -> None:

@@ -65,7 +65,7 @@ OTHER_REASONS = {
     "load-balancer/edge/all-nodes-killed": ["no alert noticed"],
     "database/main/all-nodes-killed": ["cache sessions: "],
 }
-SURVIVED = (  # with --force
+SURVIVED = (  # with --force; `rows-deleted` also shows that backups still work after `all-nodes-killed`
     "database/main/data-lost",
     "database/main/data-corrupted",
     "backup/main/rows-deleted",

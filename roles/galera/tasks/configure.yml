@@ -32,6 +32,7 @@
       {{ __galera_files + lookup('cluster.core.program', 'galera.state', path=__galera_state_program)
          + lookup('cluster.core.program', 'galera.reform', path=__galera_reform_program)
          + lookup('cluster.core.program', 'galera.catch_up', path=__galera_catch_up_program)
+         + lookup('cluster.core.program', 'galera.numbering', path=__galera_numbering_program)
          + ([] if galera_site else __galera_files_of_sites) }}
   vars:
     __galera_files:
@@ -51,6 +52,8 @@
         content: "{{ lookup('cluster.core.template', 'reform.service.j2') }}"
       - path: /etc/systemd/system/cluster-galera-catch-up.service
         content: "{{ lookup('cluster.core.template', 'catch-up.service.j2') }}"
+      - path: /etc/systemd/system/cluster-galera-numbering.service
+        content: "{{ lookup('cluster.core.template', 'numbering.service.j2') }}"
       - path: /etc/systemd/system/mariadb.service.d/50-cluster.conf
         content: "{{ lookup('cluster.core.template', 'drop-in.conf.j2') }}"
         validate: ls /usr/share/zoneinfo/{{ galera_time_zone }} # the drop-in sets this time zone

@@ -13,6 +13,13 @@
     members: "{{ galera_nodes }}"
     lost_nodes: "{{ galera_lost }}"
 
+# Before any restart, so that all nodes take part. With two sites, cluster-sites.service sets the domain.
+- name: Return to the GTID domain of the group
+  ansible.builtin.command: timeout 120 python3 -I {{ __galera_numbering_program }} {{ galera_domain_id }}
+  register: __galera_numbering
+  changed_when: __galera_numbering.stdout | length > 0
+  when: __galera_installed and not galera_site
+
 - name: Apply settings that do not need a restart
   cluster.core.server_settings:
     settings: "{{ __galera_all_settings }}"
@@ -34,6 +41,7 @@
       - /etc/systemd/system/mariadb.service.d
       - /etc/systemd/system/cluster-galera-reform.service
       - /etc/systemd/system/cluster-galera-catch-up.service
+      - /etc/systemd/system/cluster-galera-numbering.service
     healthy: "{{ __galera_healthy }}"
     timeout: 600
     roll_back: false # no rollback is needed, because cluster.core.settings_trial has tried the new settings

@@ -8,6 +8,7 @@ SQL = "mariadb --no-defaults --skip-ssl -BNe"
 COLLECT = {
     "status": f"""{SQL} "SHOW STATUS LIKE 'wsrep%'" """,
     "variables": f"{SQL} 'SHOW VARIABLES'",
+    "gtid": f"{SQL} 'SELECT WSREP_LAST_SEEN_GTID()'",
     "service": units.state("mariadb"),
     "sockets": "systemctl is-enabled mariadb.socket mariadb-extra.socket",
     "anonymous": f"""{SQL} "SELECT COUNT(*) FROM mysql.global_priv WHERE user = ''" """,
@@ -46,6 +47,11 @@ def test_all_nodes_hold_the_same_data(inventory, observed_on):
         found = table(observed_on(node.name)["status"]) if "status" in observed_on(node.name) else {}
         groups.setdefault(node.vars["galera_name"], set()).add(found.get("wsrep_cluster_state_uuid"))
     assert {name: len(uuids) for name, uuids in groups.items()} == dict.fromkeys(groups, 1)
+
+
+def test_writes_get_gtids_that_backups_follow(node, observed):
+    """With two sites, cluster-sites.service sets the domain before a site takes writes."""
+    assert node.vars.get("galera_site") or not observed["gtid"].stdout.startswith("0-")
 
 
 def test_acknowledged_writes_are_on_disk(observed):
