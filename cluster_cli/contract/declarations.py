@@ -23,8 +23,8 @@ class Listener:
         address: The address that the program listens on; None for all addresses of the node.
         limited: Whether the firewall limits the rate of new connections from each source address.
         destination: The only address that the sources are allowed to connect to, if the program has several.
-        needs_resets: Whether the program hangs until it learns that a connection has ended. The service's other
-            nodes then reset its stale connections, instead of dropping their packets.
+        needs_resets: Whether the program hangs until it learns that a connection has ended. If so, the firewalls
+            of the service's other nodes answer packets of ended connections with a reset.
     """
 
     path: FieldPath

@@ -48,7 +48,7 @@ def fetch_after(
 ) -> Backup | None:
     """Fetch the binary logs after a position from the first node that can provide them."""
     nodes, errors = states(settings, database)
-    refuse_other_numbering(database["name"], {source.name: nodes[source] for source in usable(nodes)}, after)
+    refuse_other_numbering(database["name"], nodes, after)
     sources, purged = continuing(nodes, after), 0
     for source in sources:
         if positions.reaches(after, nodes[source]["position"]):
@@ -67,15 +67,15 @@ def fetch_after(
     raise kind(f"no node of {database['name']} can continue after {after}: {reason}")
 
 
-def refuse_other_numbering(name: str, nodes: Mapping[str, State], after: str) -> None:
-    """Raise an error if the GTIDs of the nodes do not cover all writes since a position (see galera/numbering.py).
+def refuse_other_numbering(name: str, nodes: Mapping[CopySource, State], after: str) -> None:
+    """Raise RefusedError while nodes use the wrong GTID domain, and GapError once they have corrected it.
 
-    It is GapError if the nodes have corrected that, and otherwise RefusedError.
+    See galera/numbering.py. Nodes that cannot continue after the position may have higher numbers without a gap.
     """
-    if wrong := ", ".join(node for node, state in nodes.items() if state.get("wrong_domain")):
+    if wrong := ", ".join(source.name for source in usable(nodes) if nodes[source].get("wrong_domain")):
         hint = "run: cluster up --full --only database"
         raise RefusedError(f"the writes to {name} are logged in the wrong GTID domain on {wrong}; {hint}")
-    if any(positions.skips_writes(state["position"], after) for state in nodes.values()):
+    if any(positions.skips_writes(nodes[source]["position"], after) for source in continuing(nodes, after)):
         raise GapError(f"the binary logs of {name} have a gap after {after}, because all its nodes had crashed")
 
 

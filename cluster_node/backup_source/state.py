@@ -24,7 +24,7 @@ def state(engine: Engine, settings: Mapping[str, Any]) -> dict[str, Any]:
         version: The version of the server.
         position: The GTID position.
         history: The GTID state, which also covers earlier primaries.
-        wrong_domain: Whether the position ignores the latest changes, because they have the wrong GTID domain.
+        wrong_domain: Whether the server logs new changes in a GTID domain that backups do not follow.
         lineage: An id of the data files, which changes when they are replaced.
     """
     with connect() as server:

@@ -43,7 +43,7 @@ def distance(ahead: str, behind: str) -> int:
 
 
 def skips_writes(position: str, earlier: str) -> bool:
-    """Return whether the numbers jumped between two positions, to mark writes that have no number."""
+    """Return whether the sequence numbers jumped between two positions. Such a jump marks a gap."""
     return not is_set(position, earlier) and gtid.distance(position, earlier) >= gtid.GAP
 
 

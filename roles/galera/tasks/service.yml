@@ -13,7 +13,8 @@
     members: "{{ galera_nodes }}"
     lost_nodes: "{{ galera_lost }}"
 
-# Before any restart, so that all nodes take part. With two sites, cluster-sites.service sets the domain.
+# All running nodes must be corrected before one restarts, or that node could keep its own sequence numbers.
+# With two sites, cluster-sites.service sets the domain.
 - name: Return to the GTID domain of the group
   ansible.builtin.command: timeout 120 python3 -I {{ __galera_numbering_program }} {{ galera_domain_id }}
   register: __galera_numbering

@@ -28,7 +28,7 @@ def statements(monkeypatch: pytest.MonkeyPatch, state: str, *tables: str) -> lis
     monkeypatch.setattr(numbering, "output", lambda *_: next(answers))
     monkeypatch.setattr(numbering, "run", run)
     monkeypatch.setattr(numbering.time, "sleep", lambda _: None)
-    monkeypatch.setattr(numbering.sys, "argv", ["galera-numbering", "7"])
+    monkeypatch.setattr(numbering.sys, "argv", ["galera-numbering", "7", "--wait"])
     numbering.main()
     return sent
 
@@ -46,4 +46,12 @@ def test_the_domain_is_set_before_the_numbers_jump(monkeypatch) -> None:
 
 def test_a_node_jumps_beyond_the_simultaneous_jump_of_another(monkeypatch) -> None:
     last = statements(monkeypatch, WRONG, "0\t0\n", f"1\t{5000 + 2 * GAP}\n")[-1]
-    assert last.endswith(f"VALUES (2, {5000 + 4 * GAP})")
+    assert f"VALUES (2, {5000 + 4 * GAP})" in last
+
+
+def test_the_role_does_not_wait_for_a_server_that_needs_a_restart_to_join(monkeypatch, capsys) -> None:
+    monkeypatch.setattr(numbering, "output", lambda *_: "wsrep_ready\tOFF\n")
+    monkeypatch.setattr(numbering.sys, "argv", ["galera-numbering", "7"])
+    monkeypatch.setattr(numbering.time, "sleep", lambda _: pytest.fail("it waits"))
+    numbering.main()
+    assert capsys.readouterr().out == ""
