@@ -249,10 +249,11 @@ def test_all_nodes_lost_at_once(database: Database, missing: bool, order: str) -
 
 
 def assert_same_numbering(galera: Database) -> None:
-    """Fail unless all nodes use the group's GTID domain, and those with the same id use the same numbers."""
+    """Fail unless all nodes use the group's GTID domain. If they have corrected it, their GTIDs must be equal."""
     last = {gtid.parse_one(galera.asked(node, "SELECT WSREP_LAST_SEEN_GTID()").strip()) for node in galera.nodes}
     assert {each.domain for each in last} == {galera.live.host(galera.nodes[0]).vars["galera_domain_id"]}
-    assert len(last) == len({each.server for each in last}), last
+    if galera.stack.on(galera.nodes[0], "journalctl -q --since=-2min -t python3 -u cluster-galera-numbering"):
+        assert len(last) == 1, last
 
 
 def recovered(database: Database, lost: str) -> None:

@@ -1,4 +1,4 @@
-"""A node in GTID domain 0 returns to the domain of its group, with a number that no node has used."""
+"""A node in GTID domain 0 returns to the domain and server id of its group, with a number that no node has used."""
 
 import pytest
 
@@ -6,52 +6,67 @@ from cluster_node.base.errors import RefusedError
 from cluster_node.galera import numbering
 from cluster_node.mariadb.gtid import GAP
 
-WRONG = "1\t0-11-90\t0-11-90,7-11-5000,7-12-30\n"
 
+class Server:
+    """A server in the group with domain 7.
 
-def statements(monkeypatch: pytest.MonkeyPatch, state: str, *tables: str) -> list[str]:
-    """Run the program for domain 7, and return what it sends.
-
-    `tables` are the successive answers about earlier jumps. Only the jump after the last one succeeds.
+    `jumps` are its successive answers about the last jump. Only the jump after the last answer succeeds.
     """
-    sent: list[str] = []
-    answers, remaining = iter(["", "wsrep_ready\tOFF\n", "wsrep_ready\tON\n", state]), list(tables)
 
-    def run(*words: str) -> str:
-        sent.append(words[-1])
-        if "INSERT" not in words[-1]:
-            return remaining.pop(0)
-        if remaining:
-            raise RefusedError("Duplicate entry")
-        return ""
+    def __init__(self, in_use: str, *jumps: str, mode: int = 1, ready: str = "ON", obeys: bool = True) -> None:
+        self.in_use, self.jumps, self.mode, self.ready, self.obeys = in_use, list(jumps), mode, ready, obeys
+        self.rows: list[str] = []
 
-    monkeypatch.setattr(numbering, "output", lambda *_: next(answers))
-    monkeypatch.setattr(numbering, "run", run)
-    monkeypatch.setattr(numbering.time, "sleep", lambda _: None)
-    monkeypatch.setattr(numbering.sys, "argv", ["galera-numbering", "7", "--wait"])
-    numbering.main()
-    return sent
-
-
-@pytest.mark.parametrize("state", ["1\t7-11-5000\t7-11-5000\n", "1\t3-11-0\t\n", "0\t0-11-90\t0-11-90\n"])
-def test_other_domains_and_servers_without_group_gtids_are_left_alone(monkeypatch, state) -> None:
-    assert statements(monkeypatch, state) == []
+    def answer(self, *words: str) -> str:
+        sql = words[-1]
+        if "wsrep_start_position" in sql and self.obeys:
+            self.in_use = sql.rstrip("'").rpartition(",")[2]
+        elif "INSERT" in sql:
+            if self.jumps:
+                raise RefusedError("Duplicate entry")
+            self.rows.append(sql.partition("VALUES ")[2].partition(";")[0])
+        elif sql == numbering.LAST_JUMP:
+            return self.jumps.pop(0)
+        return {
+            numbering.READY: f"wsrep_ready\t{self.ready}\n",
+            numbering.STATE: f"{self.in_use}\t{self.mode}\t0-12-90,7-11-5000\n",
+            numbering.IN_USE: f"{self.in_use}\n",
+        }.get(sql, "")
 
 
-def test_the_domain_is_set_before_the_numbers_jump(monkeypatch) -> None:
-    domain, jump = statements(monkeypatch, WRONG, "0\t0\n")
-    assert "wsrep_gtid_domain_id = 7;" in domain
-    assert f"wsrep_gtid_seq_no = {5000 + 2 * GAP};" in jump
+@pytest.fixture
+def correct(monkeypatch: pytest.MonkeyPatch):
+    def correct(server: Server) -> Server:
+        monkeypatch.setattr(numbering, "output", server.answer)
+        monkeypatch.setattr(numbering, "run", server.answer)
+        monkeypatch.setattr(numbering, "INTERVAL", 0)
+        monkeypatch.setattr(numbering.sys, "argv", ["galera-numbering", "7"])
+        numbering.main()
+        return server
+
+    return correct
 
 
-def test_a_node_jumps_beyond_the_simultaneous_jump_of_another(monkeypatch) -> None:
-    last = statements(monkeypatch, WRONG, "0\t0\n", f"1\t{5000 + 2 * GAP}\n")[-1]
-    assert f"VALUES (2, {5000 + 4 * GAP})" in last
+@pytest.mark.parametrize(
+    "server",
+    [Server("7-11-5000"), Server("3-11-0"), Server("0-12-90", mode=0), Server("0-12-90", ready="OFF")],
+    ids=["right domain", "another domain", "no GTIDs of the group", "joins only after a restart"],
+)
+def test_other_servers_are_left_alone(correct, server) -> None:
+    before = server.in_use
+    assert (correct(server).in_use, server.rows) == (before, [])
 
 
-def test_the_role_does_not_wait_for_a_server_that_needs_a_restart_to_join(monkeypatch, capsys) -> None:
-    monkeypatch.setattr(numbering, "output", lambda *_: "wsrep_ready\tOFF\n")
-    monkeypatch.setattr(numbering.sys, "argv", ["galera-numbering", "7"])
-    monkeypatch.setattr(numbering.time, "sleep", lambda _: pytest.fail("it waits"))
-    numbering.main()
-    assert capsys.readouterr().out == ""
+def test_the_first_node_uses_the_id_of_the_last_transaction_of_the_group(correct) -> None:
+    server = correct(Server("0-12-90", ""))
+    assert (server.in_use, server.rows) == ("7-11-0", [f"(1, 11, {5000 + 2 * GAP})"])
+
+
+def test_a_node_follows_the_simultaneous_jump_of_another(correct) -> None:
+    server = correct(Server("0-12-90", "", f"1\t13\t{5000 + 2 * GAP}\n"))
+    assert (server.in_use, server.rows) == ("7-13-0", [f"(2, 13, {5000 + 4 * GAP})"])
+
+
+def test_a_server_that_ignores_the_new_gtid_is_reported(correct) -> None:
+    with pytest.raises(SystemExit, match="still uses the GTID 0-12-90"):
+        correct(Server("0-12-90", "", obeys=False))
