@@ -1,4 +1,4 @@
-"""A node in GTID domain 0 returns to the domain and server id of its group, with a number that no node has used."""
+"""A node in GTID domain 0 returns to the domain and server id of its group, with an unused number."""
 
 import pytest
 
