@@ -58,7 +58,7 @@ def is_ready() -> bool:
 def renumber(last: gtid.Gtid) -> gtid.Gtid:
     """Jump beyond the group's last transaction and all earlier jumps, and return the GTID of the jump.
 
-    After an error, it tries again, because the right domain with a wrong number would go unnoticed.
+    Try again after an error. Otherwise, the node would keep wrong numbers in the right domain, unnoticed.
     """
     while True:
         try:

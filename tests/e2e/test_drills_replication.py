@@ -46,7 +46,7 @@ def test_the_primary_returns_and_loses_no_write(shop: Stack, fault: str) -> None
 
 
 def test_the_primary_returns_after_the_replicas_have_forgotten_their_connections(shop: Stack) -> None:
-    """This takes 20 s. If their firewalls then dropped the primary's packets, it would hang for 15 minutes."""
+    """The replicas forget them after 20 s. Without their resets, the primary would then hang for 15 minutes."""
     row = end_and_lose_nothing(shop, "database/main/node-cut-off", options=("--seconds", "30"))
     assert row["moments"]["healthy"] < 120
 

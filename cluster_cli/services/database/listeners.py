@@ -38,8 +38,8 @@ def listeners(topology: Topology) -> Iterator[Listener]:
                 server,
                 sources,
                 address_of.get(node),
-                # When a replica reconnects, a MariaDB primary waits until its former connection has ended. Until
-                # then, nobody can log in. Without a reset, TCP gives up after 15 minutes.
+                # When a replica reconnects, a MariaDB primary waits for the replica's old connection to end.
+                # Until then, nobody can log in. Without a reset, TCP gives up after 15 minutes.
                 needs_resets=database.mode == "replication",
             )
             checkers = nodes(topology, balancers_using(topology, node, DOORBELL))
