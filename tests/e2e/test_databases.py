@@ -249,11 +249,9 @@ def test_all_nodes_lost_at_once(database: Database, missing: bool, order: str) -
 
 
 def assert_same_numbering(galera: Database) -> None:
-    """Fail unless all nodes use the group's GTID domain. If they have corrected it, their GTIDs must be equal."""
+    """Fail unless all nodes gave the last write the same GTID, in the domain of the group."""
     last = {gtid.parse_one(galera.asked(node, "SELECT WSREP_LAST_SEEN_GTID()").strip()) for node in galera.nodes}
-    assert {each.domain for each in last} == {galera.live.host(galera.nodes[0]).vars["galera_domain_id"]}
-    if galera.stack.on(galera.nodes[0], "journalctl -q --since=-2min -t python3 -u cluster-galera-numbering"):
-        assert len(last) == 1, last
+    assert [each.domain for each in last] == [galera.live.host(galera.nodes[0]).vars["galera_domain_id"]], last
 
 
 def recovered(database: Database, lost: str) -> None:

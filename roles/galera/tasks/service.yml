@@ -12,6 +12,7 @@
     name: "{{ galera_name }}"
     members: "{{ galera_nodes }}"
     lost_nodes: "{{ galera_lost }}"
+    domain: "{{ omit if galera_site else galera_domain_id }}" # with two sites, all nodes have one server id
 
 # All running nodes must be corrected before one restarts, or that node could keep its own sequence numbers.
 # With two sites, cluster-sites.service sets the domain.

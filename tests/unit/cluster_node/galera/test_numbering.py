@@ -1,9 +1,10 @@
-"""A node in GTID domain 0 returns to the domain and server id of its group, with an unused number."""
+"""A node returns to the domain and server id of its group, and uses no number twice."""
 
 import pytest
 
 from cluster_node.base.errors import RefusedError
 from cluster_node.galera import numbering
+from cluster_node.galera.state import NO_GROUP
 from cluster_node.mariadb.gtid import GAP
 
 
@@ -16,10 +17,12 @@ class Server:
     def __init__(self, in_use: str, *jumps: str, mode: int = 1, ready: str = "ON", obeys: bool = True) -> None:
         self.in_use, self.jumps, self.mode, self.ready, self.obeys = in_use, list(jumps), mode, ready, obeys
         self.rows: list[str] = []
+        self.stored = "0-0-0"
+        self.start = self.position = self.history = "7-11-5000"  # `start` is the position when the server started
 
     def answer(self, *words: str) -> str:
         sql = words[-1]
-        if "wsrep_start_position" in sql and self.obeys:
+        if "SET GLOBAL wsrep_start_position" in sql and self.obeys:
             self.in_use = sql.rstrip("'").rpartition(",")[2]
         elif "INSERT" in sql:
             if self.jumps:
@@ -30,17 +33,22 @@ class Server:
         return {
             numbering.READY: f"wsrep_ready\t{self.ready}\n",
             numbering.STATE: f"{self.in_use}\t{self.mode}\t0-12-90,7-11-5000\n",
+            numbering.START_POSITION: f"{NO_GROUP}:70,{self.stored}\n",
+            numbering.CURRENT_LOG: "log.000002\t400\n",
+            numbering.LOG_START.format(name="log.000002"): f"{self.start}\n",
+            numbering.POSITION: f"{self.position}\n",
+            numbering.HISTORY: f"{self.history}\n",
             numbering.IN_USE: f"{self.in_use}\n",
         }.get(sql, "")
 
 
 @pytest.fixture
 def correct(monkeypatch: pytest.MonkeyPatch):
-    def correct(server: Server) -> Server:
+    def correct(server: Server, *options: str) -> Server:
         monkeypatch.setattr(numbering, "output", server.answer)
         monkeypatch.setattr(numbering, "run", server.answer)
         monkeypatch.setattr(numbering, "INTERVAL", 0)
-        monkeypatch.setattr(numbering.sys, "argv", ["galera-numbering", "7"])
+        monkeypatch.setattr(numbering.sys, "argv", ["galera-numbering", "7", *options])
         numbering.main()
         return server
 
@@ -70,3 +78,40 @@ def test_a_node_follows_the_simultaneous_jump_of_another(correct) -> None:
 def test_a_server_that_ignores_the_new_gtid_is_reported(correct) -> None:
     with pytest.raises(SystemExit, match="still uses the GTID 0-12-90"):
         correct(Server("0-12-90", "", obeys=False))
+
+
+@pytest.mark.parametrize(("start", "in_use"), [("", "7-12-0"), ("12-12-3", "7-12-0"), ("7-11-5000", "7-11-5004")])
+def test_a_node_that_starts_a_group_with_the_right_id_is_left_alone(correct, start, in_use) -> None:
+    server = Server(in_use)
+    server.start = start
+    assert (correct(server, "--first").in_use, server.rows) == (in_use, [])
+
+
+def test_a_node_that_starts_a_group_continues_after_its_last_gtid_without_a_gap(correct) -> None:
+    server = correct(Server("7-12-0"), "--first")
+    assert (server.in_use, server.rows) == ("7-11-5000", [])
+
+
+@pytest.mark.parametrize(("logged", "in_use"), [("7-11-5000", "7-11-5000"), ("", "7-12-5002")])
+def test_the_stored_gtid_counts_after_a_failed_statement_or_a_copy(correct, logged, in_use) -> None:
+    server = Server(in_use)
+    server.stored, server.start, server.position = "7-11-5002", logged, logged
+    assert (correct(server, "--first").in_use, server.rows) == ("7-11-5002", [])
+
+
+def test_a_group_that_stopped_in_domain_0_jumps(correct) -> None:
+    server = Server("7-13-90", "")
+    server.stored = "0-12-90"
+    assert correct(server, "--first").rows == [f"(1, 12, {5000 + 2 * GAP})"]
+
+
+def test_a_write_with_the_wrong_id_causes_a_jump(correct) -> None:
+    server = Server("7-12-3", "")
+    server.position, server.history = "7-12-3", "7-11-5000,7-12-3"
+    assert correct(server, "--first").rows == [f"(1, 11, {5000 + 2 * GAP})"]
+
+
+def test_the_numbers_of_lost_writes_are_not_used_again(correct) -> None:
+    """The nodes that join follow the id of their last GTID, not the id of an earlier jump."""
+    server = correct(Server("7-11-5000", "1\t13\t40\n"), "--first", "--gap")
+    assert server.rows == [f"(2, 11, {5000 + 2 * GAP})"]

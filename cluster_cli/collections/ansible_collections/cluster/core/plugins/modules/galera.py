@@ -35,6 +35,10 @@ options:
     type: list
     elements: str
     default: []
+  domain:
+    description:
+      - The GTID domain of the group. If it is set, the node that starts the group continues after its last GTID.
+    type: int
   step:
     description: The step to run. For the action plugin.
     type: str
@@ -65,6 +69,7 @@ UNIT = "mariadb"
 CLIENT = ["mariadb", "--no-defaults", "--skip-ssl", "--connect-timeout=3"]
 RESTARTS = 3  # number of automatic restarts of a joining server after which joining counts as failed
 STATE_PROGRAM = "/usr/local/lib/cluster/galera-look"
+NUMBERING_PROGRAM = "/usr/local/lib/cluster/galera-numbering"
 STATE = f"{DATA}/grastate.dat"
 VIEW = f"{DATA}/gvwstate.dat"  # the last known members, for which the server would wait
 GALERA_OFF = "/etc/mysql/mariadb.conf.d/99-apart.cnf"  # starts the server without Galera
@@ -135,7 +140,19 @@ class Node:
         rc, out, err = self.module.run_command(command)
         if rc != 0:
             self.fail(f"{' '.join(command)} failed: {(err or out).strip()}")
+        if begin and self.module.params["domain"] is not None:
+            self.continue_numbering()
         return self.wait()
+
+    def continue_numbering(self):
+        """Give the writes of this node the same GTIDs as they will get on the nodes that join it."""
+        options = [str(self.module.params["domain"]), "--first"]
+        if self.module.params["lost_nodes"]:
+            options.append("--gap")
+        rc, _, err = self.module.run_command(["timeout", "120", "python3", "-I", NUMBERING_PROGRAM, *options])
+        if rc != 0:
+            self.stop()  # so that the next run starts the group again, and repeats this step
+            self.fail(f"the server was stopped again, because it cannot continue its GTIDs: {err.strip()[-600:]}")
 
     def wait(self):
         """Wait until the server has all data. Return False if that takes more than `timeout` seconds."""
@@ -237,6 +254,7 @@ def main():
             "name": {"type": "str", "required": True},
             "timeout": {"type": "int", "default": 86400},
             "lost_nodes": {"type": "list", "elements": "str", "default": []},
+            "domain": {"type": "int"},
             "step": {"type": "str", "choices": STEPS, "default": "look"},
             "aside": {"type": "bool", "default": False},
             "back": {"type": "str", "default": ""},
