@@ -12,6 +12,7 @@ from cluster_cli.topology.databases import Database
 # Galera's documentation, "Galera status variables".
 QUESTION = f"{MARIADB_COMMAND} -BNe \"SHOW STATUS LIKE 'wsrep%'; SELECT 'read_only', @@read_only\""
 SYNCED = "Synced"
+SPLIT = "acknowledged writes reach only some of the nodes"
 
 
 def member(outcome: Outcome | None) -> dict[str, Any]:
@@ -56,13 +57,19 @@ def describe(database: Database, nodes: Mapping[str, Mapping[str, Any]], chosen:
             for name, row in nodes.items()
             if name != chosen
         },
-        "guarantee": guarantee(len(good), min(tolerated, len(good) - 1)),
+        "guarantee": SPLIT if is_split(nodes) else guarantee(len(good), min(tolerated, len(good) - 1)),
     }
 
 
 def member_count(nodes: Mapping[str, Mapping[str, Any]]) -> int:
     """Return the number of members according to the group."""
     return max((row["members"] for row in nodes.values() if takes_part(row)), default=0)
+
+
+def is_split(nodes: Mapping[str, Mapping[str, Any]]) -> bool:
+    """Return whether several groups work: no group is large enough for all nodes, or one node is a group alone."""
+    sizes = [row["members"] for row in nodes.values() if takes_part(row)]
+    return len(sizes) > 1 and (len(sizes) > max(sizes) or 1 in sizes)
 
 
 def guarantee(good: int, tolerated: int) -> str:
@@ -87,6 +94,9 @@ def problems(database: Database, row: Mapping[str, Any]) -> Iterator[tuple[str, 
     for node, each in row["nodes"].items():
         if not takes_part(each):
             yield node, f"is not in the group ({each['state'] or 'its server does not answer'})"
+    if is_split(row["nodes"]):
+        sizes = ", ".join(f"{node}: {each['members']}" for node, each in row["nodes"].items() if takes_part(each))
+        yield "", f"has split into groups that accept different writes (members according to {sizes})"
     if (voting := member_count(row["nodes"])) > len(database.voters):
         yield (
             "",
@@ -104,6 +114,8 @@ def next_command(name: str, row: Mapping[str, Any], node: str) -> str:
     """
     if not row["quorum"]["has"]:
         return f"cluster recover {name}"
+    if not node and is_split(row["nodes"]):
+        return "stop mariadb on the nodes with the wrong data, move /var/lib/mysql aside there, then: cluster up"
     if not node and not row["writable"]:
         return f"cluster db unfence {name}"  # the group works, but its servers are read-only
     return f"cluster up --only database{f' --node {node}' if node else ''}"

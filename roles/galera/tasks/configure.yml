@@ -33,6 +33,7 @@
          + lookup('cluster.core.program', 'galera.reform', path=__galera_reform_program)
          + lookup('cluster.core.program', 'galera.catch_up', path=__galera_catch_up_program)
          + lookup('cluster.core.program', 'galera.numbering', path=__galera_numbering_program)
+         + lookup('cluster.core.program', 'galera.second_group', path=__galera_second_group_program)
          + ([] if galera_site else __galera_files_of_sites) }}
   vars:
     __galera_files:

@@ -12,6 +12,7 @@ __galera_state_program: /usr/local/lib/cluster/galera-look
 __galera_reform_program: /usr/local/lib/cluster/galera-reform
 __galera_catch_up_program: /usr/local/lib/cluster/galera-catch-up
 __galera_numbering_program: /usr/local/lib/cluster/galera-numbering
+__galera_second_group_program: /usr/local/lib/cluster/galera-second-group
 __galera_state_transfer_file: /usr/local/lib/cluster/galera-state-transfer.bash
 
 # Files of the role `sites`. They are removed when a database no longer has two sites.

@@ -52,6 +52,14 @@ def test_two_nodes_tolerate_no_failure(topology: Topology, third: Outcome) -> No
     assert reported[0].text.startswith("db3: is not in the group")
 
 
+@pytest.mark.parametrize("third", [of_two(GOOD), SILENT])
+def test_a_node_that_forms_a_second_group_is_reported(topology: Topology, third: Outcome) -> None:
+    alone = Outcome(0, GOOD.stdout.replace("size\t3", "size\t1"), "")
+    found = described(topology, "main", {"db1": alone, "db2": of_two(GOOD), "db3": third}, "db1")
+    assert "every acknowledged write" not in found["guarantee"]
+    assert any("has split into groups" in each.text for each in problems(topology, {"main": found}, ALL))
+
+
 def test_a_server_stopped_for_a_full_disk_is_reported(topology: Topology) -> None:
     two, away = of_two(GOOD), Outcome(0, "no_room\n", "Can't connect")
     found = described(topology, "main", {"db1": two, "db2": two, "db3": away}, "db1")

@@ -1,0 +1,59 @@
+"""Stop a Galera server from starting if it would form a second group.
+
+A node that crashed as the only member of its group forms that group again at once, without asking other nodes.
+If `cluster recover --without` has started the others in the meantime, both groups would accept writes.
+
+Usage: galera-second-group CONFIG
+"""
+
+import socket
+import sys
+from pathlib import Path
+
+from cluster_node.galera.reform import DATA, PORT, option
+
+TIMEOUT = 1.0  # seconds to wait for another node
+REFUSAL = (
+    "[ERROR] This node crashed as the only member of its group, but the server now runs on {others}. It was not "
+    "started, because it would form a second group. If the others accept writes, move the files in {data} "
+    "elsewhere, then run `cluster up`. Otherwise, run `cluster recover`."
+)
+
+
+def main() -> None:
+    """Exit with an error if this node was the only member, and the server of another node has started since."""
+    if not was_alone():
+        return
+    config = Path(sys.argv[1]).read_text(encoding="utf-8")
+    members = option(config, "wsrep_cluster_address").removeprefix("gcomm://").split(",")
+    others = [each for each in members if each != option(config, "wsrep_node_address")]
+    if started := [each for each in others if has_started(each)]:
+        sys.exit(REFUSAL.format(others=", ".join(started), data=DATA))
+
+
+def was_alone() -> bool:
+    """Return whether the last group had one member. Galera deletes the list of members when it stops cleanly."""
+    try:
+        return (DATA / "gvwstate.dat").read_bytes().count(b"\nmember: ") == 1
+    except FileNotFoundError:
+        return False
+
+
+def has_started(address: str) -> bool:
+    """Return whether the server of a node runs, and no longer waits for its group.
+
+    The server listens on the TCP port. While it waits, reform.py also listens on the UDP port.
+    """
+    try:
+        socket.create_connection((address, PORT), TIMEOUT).close()
+    except OSError:
+        return False
+    with socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as probe:
+        probe.settimeout(TIMEOUT)
+        try:
+            probe.connect((address, PORT))
+            probe.send(b"?")
+            probe.recv(1)
+        except OSError as error:
+            return isinstance(error, ConnectionRefusedError)
+    return False

@@ -1,0 +1,53 @@
+"""A node that crashed as the only member does not start while another node's server runs."""
+
+import socket
+from contextlib import ExitStack
+
+import pytest
+
+from cluster_node.galera import second_group
+
+VIEW = "my_uuid: a\n#vwbeg\nview_id: 3 a 8\nbootstrap: 0\n{}#vwend\n"
+CONFIG = "wsrep_cluster_address = gcomm://127.0.0.2,127.0.0.1\nwsrep_node_address = 127.0.0.2\n"
+
+
+@pytest.fixture
+def start(monkeypatch: pytest.MonkeyPatch, tmp_path):
+    def start(members: int, other: str) -> None:
+        if members:
+            (tmp_path / "gvwstate.dat").write_text(VIEW.format("member: a 0\n" * members))
+        (tmp_path / "cnf").write_text(CONFIG)
+        with ExitStack() as sockets:
+            server = sockets.enter_context(socket.socket())
+            server.bind(("127.0.0.1", 0))
+            if other != "stopped":
+                server.listen()
+            if other == "waiting":
+                sockets.enter_context(socket.socket(type=socket.SOCK_DGRAM)).bind(server.getsockname())
+            monkeypatch.setattr(second_group, "PORT", server.getsockname()[1])
+            monkeypatch.setattr(second_group, "DATA", tmp_path)
+            monkeypatch.setattr(second_group, "TIMEOUT", 0.2)
+            monkeypatch.setattr(second_group.sys, "argv", ["galera-second-group", str(tmp_path / "cnf")])
+            second_group.main()
+
+    return start
+
+
+@pytest.mark.parametrize(
+    ("members", "other", "refused"),
+    [
+        (1, "running", True),
+        (1, "waiting", False),
+        (1, "stopped", False),
+        (2, "running", False),
+        (0, "running", False),
+    ],
+)
+def test_only_a_second_group_is_refused(start, members: int, other: str, refused: bool) -> None:
+    try:
+        start(members, other)
+    except SystemExit as error:
+        message = str(error)
+    else:
+        message = ""
+    assert ("the server now runs on 127.0.0.1." in message) == refused
