@@ -3,14 +3,13 @@
 A node that crashed as the only member of its group forms that group again at once, without asking other nodes.
 If `cluster recover --without` has started the others in the meantime, both groups would accept writes.
 
-Usage: galera-second-group CONFIG
+Usage: galera-second-group [ADDRESS ...]   the other nodes with data
 """
 
 import socket
 import sys
-from pathlib import Path
 
-from cluster_node.galera.reform import DATA, PORT, option
+from cluster_node.galera.reform import DATA, PORT
 
 TIMEOUT = 1.0  # seconds to wait for another node
 REFUSAL = (
@@ -22,12 +21,7 @@ REFUSAL = (
 
 def main() -> None:
     """Exit with an error if this node was the only member, and the server of another node has started since."""
-    if not was_alone():
-        return
-    config = Path(sys.argv[1]).read_text(encoding="utf-8")
-    members = option(config, "wsrep_cluster_address").removeprefix("gcomm://").split(",")
-    others = [each for each in members if each != option(config, "wsrep_node_address")]
-    if started := [each for each in others if has_started(each)]:
+    if was_alone() and (started := [each for each in sys.argv[1:] if has_started(each)]):
         sys.exit(REFUSAL.format(others=", ".join(started), data=DATA))
 
 

@@ -343,6 +343,43 @@ def test_up_restarts_a_group_whose_servers_all_stopped(galera: Database) -> None
         assert done.code == 0, done
 
     assert galera.under("all servers ended, brought back by up", fault).good
+    assert_same_numbering(galera)
+
+
+@only_in_drills
+def test_up_completes_an_interrupted_start_of_the_group(galera: Database) -> None:
+    """The last node starts the group, as if `up` had been killed just then. The test takes half a minute."""
+    galera.settle()
+    stack, first = galera.stack, galera.nodes[-1]
+    for node in galera.nodes:
+        stack.on(node, "systemctl stop mariadb", 120)
+    domain = galera.live.host(first).vars["galera_domain_id"]
+    stack.on(first, f"echo {domain} --first > /run/cluster-galera-unnumbered; galera_new_cluster", 120)
+    galera.insist("up", stack.folder, "--only", "database", "--no-verify", seconds=0)
+    stack.on(first, "mariadb -e 'CREATE SCHEMA once; DROP SCHEMA once'")
+    galera.settle()
+    assert_same_numbering(galera)
+
+
+@only_in_drills
+def test_a_lost_node_that_returns_forms_no_second_group(galera: Database) -> None:
+    """The node crashes as the only member, with a write that the others lack. The test takes about a minute."""
+    galera.settle()
+    stack, (lost, *others) = galera.stack, galera.nodes
+    for node in others:
+        stack.on(node, "systemctl stop mariadb", 120)
+    stack.on(lost, "mariadb -e 'CREATE SCHEMA only_here'")
+    stack.lab.kill(lost)
+    recovered(galera, lost)
+    stack.lab.start(lost)
+    journal = "journalctl -q -u mariadb -t python3"
+    wait_for("the refusal", lambda: "would form a second group" in stack.on(lost, journal), 60, every=1)
+    assert not galera.fit(lost)
+    stack.on(lost, "find /var/lib/mysql -mindepth 1 -delete")
+    galera.insist("up", stack.folder, "--only", "database", "--no-verify")
+    stack.on(lost, "mariadb -e 'CREATE SCHEMA only_here; DROP SCHEMA only_here'")
+    galera.settle()
+    assert_same_numbering(galera)
 
 
 @only_in_drills

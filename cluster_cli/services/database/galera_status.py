@@ -115,7 +115,7 @@ def next_command(name: str, row: Mapping[str, Any], node: str) -> str:
     if not row["quorum"]["has"]:
         return f"cluster recover {name}"
     if not node and is_split(row["nodes"]):
-        return "stop mariadb on the nodes with the wrong data, move /var/lib/mysql aside there, then: cluster up"
+        return "if this persists, stop the servers with the wrong data, move their data aside, then: cluster up"
     if not node and not row["writable"]:
         return f"cluster db unfence {name}"  # the group works, but its servers are read-only
     return f"cluster up --only database{f' --node {node}' if node else ''}"

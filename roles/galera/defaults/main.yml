@@ -5,7 +5,7 @@ galera_node: "{{ inventory_hostname }}"
 galera_address: "{{ ansible_facts['default_ipv4']['address'] }}"
 galera_port: 3306
 # galera_nodes has the names of the nodes with data, in the same order on every node. galera_members has the addresses of all
-# voting members, including arbiters.
+# voting members: first the nodes with data, then arbiters.
 galera_nodes: ["{{ inventory_hostname }}"]
 galera_members: ["{{ galera_address }}"]
 galera_server_id: 1

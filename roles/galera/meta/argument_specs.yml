@@ -22,7 +22,7 @@ argument_specs:
       galera_members:
         type: list
         elements: str
-        description: Addresses of all members of the group.
+        description: Addresses of all members of the group, with arbiters last.
       galera_server_id:
         type: int
         description: Server ID, unique in the group.

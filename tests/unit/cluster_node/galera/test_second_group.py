@@ -8,7 +8,6 @@ import pytest
 from cluster_node.galera import second_group
 
 VIEW = "my_uuid: a\n#vwbeg\nview_id: 3 a 8\nbootstrap: 0\n{}#vwend\n"
-CONFIG = "wsrep_cluster_address = gcomm://127.0.0.2,127.0.0.1\nwsrep_node_address = 127.0.0.2\n"
 
 
 @pytest.fixture
@@ -16,7 +15,6 @@ def start(monkeypatch: pytest.MonkeyPatch, tmp_path):
     def start(members: int, other: str) -> None:
         if members:
             (tmp_path / "gvwstate.dat").write_text(VIEW.format("member: a 0\n" * members))
-        (tmp_path / "cnf").write_text(CONFIG)
         with ExitStack() as sockets:
             server = sockets.enter_context(socket.socket())
             server.bind(("127.0.0.1", 0))
@@ -27,7 +25,7 @@ def start(monkeypatch: pytest.MonkeyPatch, tmp_path):
             monkeypatch.setattr(second_group, "PORT", server.getsockname()[1])
             monkeypatch.setattr(second_group, "DATA", tmp_path)
             monkeypatch.setattr(second_group, "TIMEOUT", 0.2)
-            monkeypatch.setattr(second_group.sys, "argv", ["galera-second-group", str(tmp_path / "cnf")])
+            monkeypatch.setattr(second_group.sys, "argv", ["galera-second-group", "127.0.0.1"])
             second_group.main()
 
     return start

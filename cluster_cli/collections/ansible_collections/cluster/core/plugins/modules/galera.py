@@ -6,6 +6,7 @@ import os
 import re
 import shutil
 import time
+from pathlib import Path
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cluster.core.plugins.module_utils.galera_data import (
@@ -70,6 +71,7 @@ CLIENT = ["mariadb", "--no-defaults", "--skip-ssl", "--connect-timeout=3"]
 RESTARTS = 3  # number of automatic restarts of a joining server after which joining counts as failed
 STATE_PROGRAM = "/usr/local/lib/cluster/galera-look"
 NUMBERING_PROGRAM = "/usr/local/lib/cluster/galera-numbering"
+UNNUMBERED = Path("/run/cluster-galera-unnumbered")  # has the options of that program until it has succeeded
 STATE = f"{DATA}/grastate.dat"
 VIEW = f"{DATA}/gvwstate.dat"  # the last known members, for which the server would wait
 GALERA_OFF = "/etc/mysql/mariadb.conf.d/99-apart.cnf"  # starts the server without Galera
@@ -108,6 +110,8 @@ class Node:
         state = json.loads(out)
         if state["status"] == "Primary" and self.is_last_of_another_group():
             state |= {"status": "", "alone": True}  # it must be restarted with the configuration of this group
+        if state["status"] == "Primary" and not self.module.check_mode:
+            self.continue_numbering()  # in case the run that started the group was interrupted
         return state
 
     def is_last_of_another_group(self):
@@ -134,25 +138,28 @@ class Node:
         self.create_data_directory(filled=begin)
         self.module.run_command(["systemctl", "enable", UNIT], environ_update=WITHOUT_SYSV)
         self.module.run_command(["systemctl", "reset-failed", UNIT])
+        UNNUMBERED.unlink(missing_ok=True)
         if begin:
             self.allow_bootstrap()
+            if (domain := self.module.params["domain"]) is not None:
+                gap = " --gap" if self.module.params["lost_nodes"] else ""
+                UNNUMBERED.write_text(f"{domain} --first{gap}", encoding="ascii")
         command = ["galera_new_cluster"] if begin else ["systemctl", "start", "--no-block", UNIT]
         rc, out, err = self.module.run_command(command)
         if rc != 0:
             self.fail(f"{' '.join(command)} failed: {(err or out).strip()}")
-        if begin and self.module.params["domain"] is not None:
-            self.continue_numbering()
+        self.continue_numbering()
         return self.wait()
 
     def continue_numbering(self):
-        """Give the writes of this node the same GTIDs as they will get on the nodes that join it."""
-        options = [str(self.module.params["domain"]), "--first"]
-        if self.module.params["lost_nodes"]:
-            options.append("--gap")
+        """If this node has just started the group, give its writes the GTIDs that they get on joining nodes."""
+        if not UNNUMBERED.exists():
+            return
+        options = UNNUMBERED.read_text(encoding="ascii").split()
         rc, _, err = self.module.run_command(["timeout", "120", "python3", "-I", NUMBERING_PROGRAM, *options])
         if rc != 0:
-            self.stop()  # so that the next run starts the group again, and repeats this step
-            self.fail(f"the server was stopped again, because it cannot continue its GTIDs: {err.strip()[-600:]}")
+            self.fail(f"the server started the group, but cannot continue its GTIDs: {err.strip()[-600:]}")
+        UNNUMBERED.unlink()
 
     def wait(self):
         """Wait until the server has all data. Return False if that takes more than `timeout` seconds."""
@@ -227,6 +234,8 @@ class Node:
 
     def disable_galera(self):
         """Turn Galera off for all later starts of the server, so that a state transfer cannot replace its data."""
+        if os.path.exists(VIEW):
+            os.unlink(VIEW)  # otherwise galera-second-group could refuse to start the server
         with open(GALERA_OFF, "w", encoding="utf-8") as handle:
             handle.write("# Written by cluster. This server has databases that its group does not have.\n")
             handle.write("[mariadbd]\nwsrep_on = OFF\n")
