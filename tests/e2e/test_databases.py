@@ -372,7 +372,7 @@ def test_a_lost_node_that_returns_forms_no_second_group(galera: Database) -> Non
     stack.lab.kill(lost)
     recovered(galera, lost)
     stack.lab.start(lost)
-    journal = "journalctl -q -u mariadb -t python3"
+    journal = "journalctl -q -u mariadb -n 50"
     wait_for("the refusal", lambda: "would form a second group" in stack.on(lost, journal), 60, every=1)
     assert not galera.fit(lost)
     stack.on(lost, "find /var/lib/mysql -mindepth 1 -delete")
