@@ -16,6 +16,7 @@ Usage: galera-numbering DOMAIN [--wait]            correct domain 0; --wait wait
        galera-numbering DOMAIN --first [--gap]     this node has started the group; --gap if writes may be missing
 """
 
+import re
 import sys
 import time
 
@@ -28,6 +29,7 @@ READY = "SHOW STATUS LIKE 'wsrep_ready'"
 IN_USE = "SELECT WSREP_LAST_SEEN_GTID()"  # wsrep_gtid_domain_id can show another domain than the one in use
 STATE = f"{IN_USE}, @@wsrep_gtid_mode, @@gtid_binlog_pos"
 START_POSITION = "SELECT @@wsrep_start_position"  # GROUP:SEQNO,GTID
+STORED = re.compile(r",(-?\d+)-(-?\d+)-(\d+)")  # the server prints domains and ids from 2**31 on as negative
 CURRENT_LOG = "SHOW MASTER STATUS"  # each start of the server begins a new log
 LOG_START = "SELECT IFNULL(BINLOG_GTID_POS('{name}', 4), '')"
 POSITION = "SELECT @@gtid_binlog_pos"
@@ -82,8 +84,10 @@ def stored_before_start() -> gtid.Gtid | None:
 
     Joining nodes continue after their stored GTID. It is ahead of the binary log if the last statement failed.
     """
-    stored = gtid.parse(run(*CLIENT, START_POSITION).partition(",")[2])
-    return stored[0] if stored and stored[0].server else None
+    found = STORED.search(run(*CLIENT, START_POSITION))
+    if not found or found[2] == "0":
+        return None
+    return gtid.Gtid(int(found[1]) % 2**32, int(found[2]) % 2**32, int(found[3]))
 
 
 def logged_before_start(domain: int) -> gtid.Gtid | None:

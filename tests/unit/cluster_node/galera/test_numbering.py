@@ -99,6 +99,12 @@ def test_the_stored_gtid_counts_after_a_failed_statement_or_a_copy(correct, logg
     assert (correct(server, "--first").in_use, server.rows) == ("7-11-5002", [])
 
 
+def test_a_large_server_id_is_printed_as_negative(correct) -> None:
+    server = Server("7-12-0")
+    server.stored = "7--1062731510-5000"
+    assert correct(server, "--first").in_use == "7-3232235786-5000"
+
+
 def test_a_group_that_stopped_in_domain_0_jumps(correct) -> None:
     server = Server("7-13-90", "")
     server.stored = "0-12-90"
