@@ -8,12 +8,14 @@ import pytest
 from cluster_cli.operations.drills import catalogue
 
 from .conftest import Stack, running
+from .support.command import wait_for
 from .support.data_tier import SEED, only_in_drills
 from .support.drills import kill_drill, lose_control_machine
 
 pytestmark = only_in_drills
 
 KILLS = 20
+ADDRESS = "10.89.201.100"
 # The latest moment of a kill, in seconds after the start of a drill or after it has announced its fault. On a busy
 # machine, a kill that is timed from the start would rarely happen during the fault.
 LATEST = {"start": 4, "fault": 19}
@@ -51,4 +53,6 @@ def test_a_killed_drill_leaves_nothing(shop: Stack, number: int) -> None:
 
 @pytest.mark.parametrize("fault", ["node-cut-off", "node-frozen", "configuration-broken", "network-slow"])
 def test_a_node_ends_its_fault_without_the_control_machine(shop: Stack, fault: str) -> None:
-    lose_control_machine(shop, f"load-balancer/edge/{fault}", shop.holder("10.89.201.100"))
+    """After the previous fault, the virtual IP may still be returning to its preferred node."""
+    wait_for("the preferred node", lambda: shop.status()["virtual_ips"][ADDRESS]["holders"] == ["a"], 60, every=1)
+    lose_control_machine(shop, f"load-balancer/edge/{fault}", "a")
