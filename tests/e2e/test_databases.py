@@ -355,10 +355,7 @@ def test_up_completes_an_interrupted_start_of_the_group(galera: Database) -> Non
         stack.on(node, "systemctl stop mariadb", 120)
     domain = galera.live.host(first).vars["galera_domain_id"]
     stack.on(first, f"echo {domain} --first > /run/cluster-galera-unnumbered; galera_new_cluster", 120)
-    galera.insist("up", stack.folder, "--only", "database", "--no-verify", seconds=0)
-    stack.on(first, "mariadb -e 'CREATE SCHEMA once; DROP SCHEMA once'")
-    galera.settle()
-    assert_same_numbering(galera)
+    join_and_write(galera, first)
 
 
 @only_in_drills
@@ -376,8 +373,13 @@ def test_a_lost_node_that_returns_forms_no_second_group(galera: Database) -> Non
     wait_for("the refusal", lambda: "would form a second group" in stack.on(lost, journal), 60, every=1)
     assert not galera.fit(lost)
     stack.on(lost, "find /var/lib/mysql -mindepth 1 -delete")
-    galera.insist("up", stack.folder, "--only", "database", "--no-verify")
-    stack.on(lost, "mariadb -e 'CREATE SCHEMA only_here; DROP SCHEMA only_here'")
+    join_and_write(galera, lost)
+
+
+def join_and_write(galera: Database, node: str) -> None:
+    """Start the stopped servers, and write on a node. Fail if it has the schema `only_here`, or GTIDs differ."""
+    galera.insist("up", galera.stack.folder, "--only", "database", "--no-verify", seconds=0)
+    galera.stack.on(node, "mariadb -e 'CREATE SCHEMA only_here; DROP SCHEMA only_here'")
     galera.settle()
     assert_same_numbering(galera)
 

@@ -67,7 +67,7 @@ def member_count(nodes: Mapping[str, Mapping[str, Any]]) -> int:
 
 
 def is_split(nodes: Mapping[str, Mapping[str, Any]]) -> bool:
-    """Return whether several groups work: no group is large enough for all nodes, or one node is a group alone."""
+    """Return whether the working nodes are in different groups, judging by the group size that each reports."""
     sizes = [row["members"] for row in nodes.values() if takes_part(row)]
     return len(sizes) > 1 and (len(sizes) > max(sizes) or 1 in sizes)
 
@@ -95,8 +95,8 @@ def problems(database: Database, row: Mapping[str, Any]) -> Iterator[tuple[str, 
         if not takes_part(each):
             yield node, f"is not in the group ({each['state'] or 'its server does not answer'})"
     if is_split(row["nodes"]):
-        sizes = ", ".join(f"{node}: {each['members']}" for node, each in row["nodes"].items() if takes_part(each))
-        yield "", f"has split into groups that accept different writes (members according to {sizes})"
+        sizes = ", ".join(f"{node} {each['members']}" for node, each in row["nodes"].items() if takes_part(each))
+        yield "", f"has split into groups that accept different writes (group size by node: {sizes})"
     if (voting := member_count(row["nodes"])) > len(database.voters):
         yield (
             "",

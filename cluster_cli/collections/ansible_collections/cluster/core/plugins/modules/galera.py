@@ -71,7 +71,7 @@ CLIENT = ["mariadb", "--no-defaults", "--skip-ssl", "--connect-timeout=3"]
 RESTARTS = 3  # number of automatic restarts of a joining server after which joining counts as failed
 STATE_PROGRAM = "/usr/local/lib/cluster/galera-look"
 NUMBERING_PROGRAM = "/usr/local/lib/cluster/galera-numbering"
-UNNUMBERED = Path("/run/cluster-galera-unnumbered")  # has the options of that program until it has succeeded
+UNNUMBERED = Path("/run/cluster-galera-unnumbered")  # arguments for that program; deleted when it succeeds
 STATE = f"{DATA}/grastate.dat"
 VIEW = f"{DATA}/gvwstate.dat"  # the last known members, for which the server would wait
 GALERA_OFF = "/etc/mysql/mariadb.conf.d/99-apart.cnf"  # starts the server without Galera
@@ -152,7 +152,7 @@ class Node:
         return self.wait()
 
     def continue_numbering(self):
-        """If this node has just started the group, give its writes the GTIDs that they get on joining nodes."""
+        """If this node has just started the group, make it assign the same GTIDs as the nodes that will join."""
         if not UNNUMBERED.exists():
             return
         options = UNNUMBERED.read_text(encoding="ascii").split()
