@@ -55,8 +55,9 @@ def check(addresses: Sequence[str], authority: str, commits: StuckCommits) -> st
     with connect() as server:
         group = members(server)
         state = own_state(group)
-        stuck = commits.update(server) if state == ONLINE else 0
-        if state in (ONLINE, RECOVERING) and not stuck:
+        is_member = state in (ONLINE, RECOVERING)
+        stuck = commits.update(server) if is_member else 0
+        if is_member and not stuck:
             return allow_clients(server) if state == ONLINE else ""
         accounts = server.rows(ACCOUNT)
         if not accounts or server.value("SELECT @@group_replication_bootstrap_group"):
@@ -67,4 +68,4 @@ def check(addresses: Sequence[str], authority: str, commits: StuckCommits) -> st
         return f"{leave(alone, addresses, account, authority)}: {stuck} commits waited for each other"
     if why := find_group(addresses, account, authority):
         return f"no member is in a working group: {why}"
-    return join(state)
+    return join(state, addresses, account, authority)

@@ -6,7 +6,7 @@ import pymysql
 
 from cluster_node.base.mysql import Server
 from cluster_node.group_replication.connection import connect, kill, members
-from cluster_node.mysql.group import OFFLINE, ONLINE, in_working_group, own_state
+from cluster_node.mysql.group import DELETE_RELAY_LOG, OFFLINE, ONLINE, RECEIVED, in_working_group, own_state
 from cluster_node.mysql.remote import RemoteServer
 
 PORT = 3306
@@ -15,14 +15,18 @@ JOIN_SECONDS, LEAVE_SECONDS = 120, 10
 Account = tuple[str, str]  # name and password
 
 
-def find_group(addresses: Sequence[str], account: Account, authority: str) -> str:
-    """Return "" if a server at one of the addresses is in a working group, otherwise the state of each server."""
+def find_group(addresses: Sequence[str], account: Account, authority: str, applied: str = "") -> str:
+    """Return "" if a server at one of the addresses is in a working group, otherwise the state of each server.
+
+    That server must also have applied the transactions of the GTID set `applied`.
+    """
     why = []
     for address in addresses:
         try:
             with RemoteServer(address, PORT, account, authority, seconds=2) as server:
                 group = members(server)
-            if own_state(group) == ONLINE and in_working_group(group):
+                has_all = not applied or server.value("SELECT GTID_SUBSET(%s, @@GLOBAL.gtid_executed)", applied)
+            if own_state(group) == ONLINE and in_working_group(group) and has_all:
                 return ""
             why.append(f"{address} is {own_state(group)}")
         except (pymysql.MySQLError, OSError) as error:
@@ -30,11 +34,14 @@ def find_group(addresses: Sequence[str], account: Account, authority: str) -> st
     return "; ".join(why)
 
 
-def join(state: str) -> str:
+def join(state: str, addresses: Sequence[str], account: Account, authority: str) -> str:
     """Join the group, and return a message for the log. `state` is the server's current member state."""
     with connect(JOIN_SECONDS) as server:
         if state != OFFLINE:
             server.execute("STOP GROUP_REPLICATION")  # an expelled server is still partly a member
+        received = "".join(row["received_transaction_set"] for row in server.rows(RECEIVED))
+        if received and not find_group(addresses, account, authority, received):
+            server.execute(DELETE_RELAY_LOG)
         server.execute("START GROUP_REPLICATION")
     return f"joined the group; the state was {state}"
 

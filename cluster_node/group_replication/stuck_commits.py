@@ -2,6 +2,7 @@
 
 After a change of the group's members, each commit waits until all earlier ones are done. With MySQL 9.7.4, one
 commit never finished when a member rejoined under load. All later commits hung, but the group kept its primary.
+A member that reads its old relay log after a crash can hang in the same way, while it is still RECOVERING.
 Leaving the group releases such commits (Commit_stage_manager::disable_manual_session_tickets), and they complete.
 """
 

@@ -11,6 +11,14 @@ from cluster_node.base.majority import majority_of
 
 ONLINE, RECOVERING, OFFLINE, UNREACHABLE = "ONLINE", "RECOVERING", "OFFLINE", "UNREACHABLE"
 PRIMARY = "PRIMARY"
+APPLIER = "group_replication_applier"  # the channel whose relay log has the transactions of the group
+RECEIVED = (
+    "SELECT received_transaction_set FROM performance_schema.replication_connection_status "
+    f"WHERE channel_name = '{APPLIER}'"
+)
+# After a crash, MySQL 9.7.4 reads its old relay log again. That can take minutes, and its commits can block
+# forever (cluster_node/group_replication/stuck_commits.py). So the log is deleted if the group has applied it.
+DELETE_RELAY_LOG = f"RESET REPLICA FOR CHANNEL '{APPLIER}'"
 
 
 class Member(NamedTuple):

@@ -17,15 +17,10 @@ from cluster_cli.databases.live import Live
 from cluster_cli.databases.mode import Outage
 from cluster_cli.databases.plan import Plan, refused
 from cluster_cli.services.database.group_replication_status import is_primary, takes_part
-from cluster_node.mysql.group import OFFLINE
+from cluster_node.mysql.group import DELETE_RELAY_LOG, OFFLINE, RECEIVED
 from cluster_node.mysql.gtid_sets import GtidSet, union
 
 BEGIN_SECONDS, JOIN_SECONDS, MEMBER_SECONDS = 120.0, 180.0, 20.0
-APPLIER = "group_replication_applier"  # the channel whose relay log has the transactions of the group
-RECEIVED = (
-    "SELECT received_transaction_set FROM performance_schema.replication_connection_status "
-    f"WHERE channel_name = '{APPLIER}'"
-)
 
 
 def survey(live: Live, without: tuple[str, ...]) -> Outage:
@@ -122,14 +117,10 @@ def refuse_changed(nodes: Mapping[str, Mapping[str, Any]], plan: Plan) -> None:
 
 
 def clear_relay_log(live: Live, node: str, first: str) -> None:
-    """Delete the relay log of a node, if the node `first` has applied all transactions in it.
-
-    After a crash, MySQL 9.7.4 reads the old relay log again. That can take minutes, and its commits can block
-    forever (cluster_node/group_replication/stuck_commits.py).
-    """
+    """Delete the relay log of a node, if the node `first` has applied all transactions in it."""
     received = transactions(live, node, RECEIVED)
     if received and received <= transactions(live, first, "SELECT @@GLOBAL.gtid_executed"):
-        live.ask(node, f"RESET REPLICA FOR CHANNEL '{APPLIER}'", BEGIN_SECONDS)
+        live.ask(node, DELETE_RELAY_LOG, BEGIN_SECONDS)
 
 
 def transactions(live: Live, node: str, query: str) -> GtidSet:

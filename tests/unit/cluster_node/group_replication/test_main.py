@@ -7,6 +7,7 @@ import pytest
 
 from cluster_node.group_replication import main, membership
 from cluster_node.group_replication.stuck_commits import WAITING, StuckCommits
+from cluster_node.mysql.group import DELETE_RELAY_LOG
 
 GROUP = ((1, "ONLINE", "PRIMARY"), (0, "ONLINE", "SECONDARY"))
 OUTSIDE = ((1, "OFFLINE", ""),)
@@ -25,6 +26,7 @@ class Server:
             "replication_group_members": members,
             "slave_master_info": account,
             "PROCESSLIST": sessions,
+            "received_transaction_set": (),
         }
         self.values = {"bootstrap": starting, "offline": offline}
         self.executed: list[str] = []
@@ -38,7 +40,7 @@ class Server:
     def rows(self, sql: str) -> Any:
         return next(answer for part, answer in self.answers.items() if part in sql)
 
-    def value(self, sql: str) -> int:
+    def value(self, sql: str, *_: object) -> int:
         return next(value for part, value in self.values.items() if part in sql)
 
     def execute(self, sql: str) -> None:
@@ -73,6 +75,20 @@ def test_a_server_joins_a_working_group(
     assert server.executed == executed
 
 
+@pytest.mark.parametrize(("has_all", "executed"), [(1, [DELETE_RELAY_LOG]), (0, [])])
+def test_the_relay_log_is_deleted_only_if_another_member_has_applied_it(
+    monkeypatch: pytest.MonkeyPatch, has_all: int, executed: list[str]
+) -> None:
+    server, other = Server(OUTSIDE), Server(GROUP)
+    server.answers["received_transaction_set"] = [{"received_transaction_set": "a:1-9"}]
+    other.values["GTID_SUBSET"] = has_all
+    monkeypatch.setattr(membership, "RemoteServer", lambda *_, **__: other)
+    for module in (main, membership):
+        monkeypatch.setattr(module, "connect", lambda *_: server)
+    main.check(["192.0.2.2"], "ca.pem", StuckCommits())
+    assert server.executed == [*executed, "START GROUP_REPLICATION"]
+
+
 START_AGAIN = [
     "SET GLOBAL offline_mode = ON",
     "SET GLOBAL group_replication_bootstrap_group = ON",
@@ -86,6 +102,7 @@ START_AGAIN = [
     ("group", "others", "executed", "done"),
     [
         (GROUP, "db2 is OFFLINE", [], "left the group to join it again: 1 commits waited"),
+        (((1, "RECOVERING", ""), (0, "ONLINE", "PRIMARY")), "", [], "left the group to join it again"),
         (GROUP[:1], "", [], "left the group to join it again: 1 commits waited"),
         (GROUP[:1], "db2 is OFFLINE", START_AGAIN, "started the group again: 1 commits waited"),
     ],
