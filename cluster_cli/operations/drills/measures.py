@@ -103,13 +103,12 @@ def moments(
     Returns:
         detected: When another node first changed its state.
         taken_over: When another node took over a virtual IP, or began to accept writes.
-        served_again: When the last affected client got an answer again.
+        served_again: When each client had an answer after its longest outage that began during the fault.
     """
     others = [(at - began, text) for at, name, text in changes if name != node and began < at < ended]
     taken = next((at for at, text in others if text.startswith(("takes", "accepts writes"))), None)
-    noticed = [
-        client.outages[0][1] for client in clients if client.outages and client.outages[0][0] < ended - began
-    ]
+    during = ([outage for outage in client.outages if outage[0] < ended - began] for client in clients)
+    noticed = [max(outages, key=lambda outage: outage[1] - outage[0])[1] for outages in during if outages]
     return {
         "detected": round(others[0][0], 2) if others else None,
         "taken_over": round(taken, 2) if taken is not None else None,

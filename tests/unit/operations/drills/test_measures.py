@@ -54,6 +54,11 @@ def test_detection_and_takeover_are_timed_on_the_nodes_without_the_fault() -> No
     assert moments([], "lb1", 100, 115, []) == {"detected": None, "taken_over": None, "served_again": None}
 
 
+def test_a_short_outage_does_not_hide_the_long_one_that_follows() -> None:
+    client = Measured("main", requests=9, failed=5, outage=31, outages=((0.0, 0.5), (1.0, 32.0), (33.0, 33.5)))
+    assert moments([], "db1", 100, 135, [client])["served_again"] == 32
+
+
 def test_the_takeover_is_when_a_new_primary_accepts_writes() -> None:
     changes = [(101.0, "lb1", "stops using main/db1"), (103.0, "db2", "accepts writes")]
     assert moments(changes, "db1", 100, 115, [])["taken_over"] == 3.0
