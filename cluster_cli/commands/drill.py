@@ -36,7 +36,7 @@ USUAL, LONGEST = 15, 45  # duration of a fault in seconds; it ends within a minu
     metavar="SECONDS",
     type=click.IntRange(5, LONGEST),
     help="Duration of each fault. Default: 15. The default is raised when `slo.outage` exceeds it, when "
-    "monitoring needs more time to notice the fault, or when a node must copy its data.",
+    "monitoring needs more time to notice the fault, or when the fault itself needs more time.",
 )
 @click.option(
     "-n",
@@ -126,13 +126,13 @@ def command(
     seed = SystemRandom().randrange(SEEDS) if seed is None else seed
     chosen = catalogue.chosen(known, names, number, seed)
     refuse(chosen, force=force)
-    copies = any(each.fault.needs_copy for each in chosen)
+    needs_health = any(each.fault.needs_health for each in chosen)
     allowed_outage = workspace.topology.slo.outage // 1000  # the objective is in milliseconds
-    needed = max(USUAL, allowed_outage, *(shortest(workspace.topology, each.fault) for each in chosen))
-    duration = seconds or (LONGEST if copies else min(LONGEST, needed))
+    needed = (max(each.fault.seconds, shortest(workspace.topology, each.fault)) for each in chosen)
+    duration = seconds or min(LONGEST, max(USUAL, allowed_outage, *needed))
     settings = Settings(duration, Random(seed), host, node)
-    if copies or not force:
-        refuse_broken(workspace, can_force=not copies)
+    if needs_health or not force:
+        refuse_broken(workspace, can_force=not needs_health)
     confirm(workspace, chosen, force=force, yes=yes)
     stages = [each.name for each in chosen]
     about = stages[0] if len(stages) == 1 else f"{len(stages)} drills"

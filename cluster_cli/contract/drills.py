@@ -42,7 +42,8 @@ class DrillTarget:
         certificate: The name of the certificate that clients verify; empty if there is none.
         job: The systemd unit of a job that a drill can start and kill, such as a backup; empty if there is none.
         restores_rows: Whether the job backs up a database, so that a drill can restore deleted rows.
-        key: The file with the key that the job needs; empty if there is none.
+        file_nodes: The nodes whose files the job backs up; empty if it backs up a database or snapshots.
+        key: The file with the job's key, or with the service's secrets; empty if there is none.
         repository: By node, the directory of the restic repository to which the job writes.
         bucket_key: The file with the access key of the bucket; empty unless all nodes write to a bucket.
         bucket_authority: The file with the authority of the bucket's certificate; empty unless all nodes have one.
@@ -65,6 +66,7 @@ class DrillTarget:
     certificate: str = ""
     job: str = ""
     restores_rows: bool = False
+    file_nodes: tuple[str, ...] = ()
     key: str = ""
     repository: Mapping[str, str] = field(default_factory=dict, hash=False)
     bucket_key: str = ""

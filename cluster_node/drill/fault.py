@@ -45,15 +45,17 @@ def end_steps(request: Request) -> None:
             stack.callback(FAULTS[step["fault"]].end, {**request, **step})
 
 
-def nothing_to_undo(_request: Request) -> None:
-    """Do nothing. When a fault ends, systemd kills its processes, and the kernel frees their files."""
+def nothing(_request: Request) -> None:
+    """Do nothing. Some faults need no end, because systemd kills their processes, which frees their files."""
 
 
 FAULTS: "dict[str, Fault]" = {
     "several": Fault(begin_steps, end_steps),
-    "wait": Fault(lambda request: time.sleep(request["pause"]), nothing_to_undo),
-    "idle": Fault(jobs.refuse_running, nothing_to_undo),
-    "run": Fault(programs.finish, nothing_to_undo),
+    "wait": Fault(lambda request: time.sleep(request["pause"]), nothing),
+    "linger": Fault(nothing, lambda request: time.sleep(request["pause"])),  # delays the end of the next steps
+    "idle": Fault(jobs.refuse_running, nothing),
+    "run": Fault(programs.finish, nothing),
+    "keep": Fault(programs.hang, nothing),
     "hang": Fault(programs.hang, programs.restart_if_blocked),
     "freeze": Fault(units.signal("STOP"), units.resume),
     "kill": Fault(units.signal("KILL"), units.start),
@@ -63,7 +65,7 @@ FAULTS: "dict[str, Fault]" = {
     "cut": Fault(packets.cut, packets.remove_tables),
     "lose": Fault(packets.lose, packets.remove_tables),
     "delay": Fault(delay.begin, delay.end),
-    "fill": Fault(disk.fill, nothing_to_undo),
+    "fill": Fault(disk.fill, nothing),
     "empty": Fault(empty_disk.begin, empty_disk.end),
     "corrupt": Fault(empty_disk.corrupt, empty_disk.end),
     "replace": Fault(files.replace, files.put_back),

@@ -1,4 +1,4 @@
-"""Faults of a job, such as a backup. Each request names the job's unit in the list `units`."""
+"""Faults of a job, such as a backup. The list `units` of each request has the full name of the job's unit."""
 
 import fcntl
 import os
@@ -80,12 +80,12 @@ def refuse_running(request: Request) -> None:
 
 
 def idle_job(request: Request) -> str:
-    """Return the unit of the job. Raises RefusedError if it is running, or if request["lock"] is held."""
+    """Return the unit of the job. Raises RefusedError if it is running, or if the request's `lock` is held."""
     job: str = request["units"][0]
     if systemctl("show", "--property=ActiveState", "--value", job).stdout.strip() == "activating":
         raise RefusedError(f"{job} is running, and a drill does not end it")
     try:
-        with suppress(FileNotFoundError), open(request["lock"], "rb") as lock:
+        with suppress(FileNotFoundError), open(request.get("lock", ""), "rb") as lock:
             fcntl.flock(lock, fcntl.LOCK_SH | fcntl.LOCK_NB)
     except BlockingIOError as error:
         raise RefusedError("another backup is running; repeat the drill when it has ended") from error

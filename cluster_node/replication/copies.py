@@ -33,7 +33,7 @@ def receive(donor: str, source: str) -> dict[str, Any]:
     paths.refuse_if_held(read_settings().node)
     copy = mariadb_copy if read_settings().engine == "mariadb" else mysql_copy
     try:
-        with locks.held(os.path.join(paths.RUN, "copy.lock"), wait=False):
+        with locks.held(os.path.join(paths.RUN, paths.COPY_LOCK), wait=False):
             received: dict[str, Any] = copy.receive(donor, source)
             return received
     except BusyError as error:

@@ -7,6 +7,7 @@ from cluster_node.base.errors import RefusedError
 
 DATA = "/var/lib/mysql"
 RUN = "/run/cluster"
+COPY_LOCK = "copy.lock"  # a file in RUN; it is locked while the node receives a copy
 # This file exists while an operator has stopped this node from applying changes. The hold survives a restart.
 HELD = "/var/lib/cluster/replication-held"
 NO_REPLICATION = replication.NO_REPLICATION

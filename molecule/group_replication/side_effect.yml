@@ -42,7 +42,8 @@
       when: drill
       ansible.builtin.include_tasks: ../shared/tasks/repair.yml
       vars:
-        # A test cannot cause this deadlock, so make the check treat the state `User sleep` as a stuck commit.
+        # In the drill `commits-hang`, the server cannot leave its group, and is killed. To test that it leaves,
+        # make the check treat the state `User sleep` as a stuck commit.
         stuck: |
           import sys, time
           sys.path.insert(0, "/usr/local/lib/cluster/group-member")

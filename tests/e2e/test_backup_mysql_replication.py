@@ -19,7 +19,7 @@ from .support.backup_replica import WORDS, check_refusal_without_binlogs, check_
 from .support.backup_shop import MysqlShop
 from .support.command import wait_for
 from .support.data_tier import only_in_drills
-from .support.drills import drill, end_and_lose_nothing, meet_the_objectives
+from .support.drills import drill, end_and_lose_nothing, meet_the_objectives, replace_the_primary
 from .test_backup_mysql import EMPTIED, MILLION, executed, top
 
 TOPOLOGY = """
@@ -176,6 +176,11 @@ def test_a_former_primary_fetches_its_own_transactions(shop: MysqlShop, backups:
 
 def test_a_replica_that_could_not_follow_is_not_restored(shop: MysqlShop, backups: Backups) -> None:
     check_refusal_without_binlogs(shop, backups)
+
+
+def test_a_drill_replaces_a_lost_primary(lab: Stack) -> None:
+    """With two nodes, writes wait until the old primary has rejoined, usually with a new copy of the data."""
+    replace_the_primary(lab)
 
 
 def test_a_lost_cluster_is_recovered(

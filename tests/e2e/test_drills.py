@@ -154,6 +154,7 @@ def test_bench_follows_the_weights_and_hardly_any_request_fails(shop: Stack, tar
     assert done.code == 0, done
     parts = {each["part"]: each for each in done.json["parts"]}
     print(target, {name: (each["per_second"], each["latency"]["99"]) for name, each in parts.items()})
+    assert list(parts) == ["normal", "reload", "drain"]
     assert max(each["failed_percent"] for each in parts.values()) < 1
     assert all(abs(each["percent"] - (each["by_weight"] or each["percent"])) < 2 for each in done.json["servers"])
     if target == "edge/shop":

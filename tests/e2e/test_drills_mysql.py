@@ -49,6 +49,7 @@ logs: {nodes: [log1, log2]}
 """
 FORCED = (
     "database/main/port-blocked",
+    "database/main/commits-hang",
     "database/main/certificate-expired",
     "database/main/two-nodes-killed",
     "database/main/all-nodes-killed",

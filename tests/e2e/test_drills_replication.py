@@ -1,16 +1,30 @@
-"""`cluster drill --force` with a primary and its replicas. No other node takes over, so writes pause.
+"""`cluster drill --force` with a primary and its replicas. No node takes over by itself, so writes pause.
 
-No other test runs the command in this mode, or with an expired certificate of a frontend. It takes about twelve
-minutes, so only `make drill` runs it.
+No other test runs the command in this mode, with a TCP frontend, or with an expired certificate of a frontend.
+It takes about twenty minutes, so only `make drill` runs it.
 """
 
+import signal
+import time
 from collections.abc import Iterator
 
 import pytest
 
+from cluster_cli.databases.live import Live
+from cluster_cli.databases.shell import writer
+from cluster_cli.operations.drills.undo import SCHEMA, TIMER, remove_rows_later
+
 from .conftest import Stack, running
 from .support.data_tier import only_in_drills
-from .support.drills import drill, end_and_lose_nothing
+from .support.drills import (
+    PRIMARY_LOST,
+    drill,
+    end_and_lose_nothing,
+    kill_drill,
+    meet_the_objectives,
+    replace_the_primary,
+    replicas,
+)
 
 pytestmark = only_in_drills
 
@@ -23,8 +37,8 @@ load_balancers:
   edge:
     nodes: [lb1, lb2]
     virtual_ips: [{address: 10.89.180.100}]
-    frontends: {secure: {bind: 443, backend: shop, tls: {}}}
-    backends: {shop: {nodes: [db1, db2, db3], port: 80}}
+    frontends: {secure: {bind: 443, backend: shop, tls: {}}, tcp: {bind: 8000, mode: tcp, backend: tcp}}
+    backends: {shop: {nodes: [db1, db2, db3], port: 80}, tcp: {nodes: [db1, db2, db3], port: 80, mode: tcp}}
 web: {shop: {nodes: [db1, db2, db3]}}
 databases: {main: {mode: replication, nodes: [db1, db2, db3], through: edge}}
 """
@@ -51,9 +65,53 @@ def test_the_primary_returns_after_the_replicas_have_forgotten_their_connections
     assert row["moments"]["healthy"] < 120
 
 
+def test_a_replica_replaces_a_lost_primary(shop: Stack) -> None:
+    replace_the_primary(shop)
+    [row] = drill(shop, PRIMARY_LOST, "--force", "--node", min(replicas(shop))).json["drills"]
+    assert "only the node that takes the writes" in row["impossible"]
+
+
+@pytest.mark.parametrize(
+    ("name", "after", "sent"),
+    [
+        (PRIMARY_LOST, "failover: promote", signal.SIGKILL),
+        (PRIMARY_LOST, "the fault has ended", signal.SIGINT),
+        ("database/main/node-killed", "fault", signal.SIGKILL),
+    ],
+)
+def test_writes_resume_after_a_killed_drill(shop: Stack, name: str, after: str, sent: int) -> None:
+    shop.settle()
+    before = replicas(shop)
+    kill_drill(shop, name, after, 0.5, "--force", sent=sent)
+    assert (replicas(shop) != before) == (name == PRIMARY_LOST)
+
+
+def test_only_a_primary_with_a_replica_runs_the_timer_that_removes_test_rows(shop: Stack) -> None:
+    live, schemas = Live("main", shop.workspace.topology.databases["main"], shop.workspace), "SHOW SCHEMAS"
+    primary, others = writer(live), replicas(shop)
+    live.ask(primary, f"CREATE SCHEMA {SCHEMA}")
+    for statement, is_kept in (("STOP SLAVE IO_THREAD", True), ("START SLAVE IO_THREAD", False)):
+        for node in others:
+            live.ask(node, statement)
+        remove_rows_later(live)
+        time.sleep(3)
+        shop.on(primary, f"systemctl start --wait {TIMER}.service; systemctl stop {TIMER}.timer; true")
+        assert ([SCHEMA] in live.ask(primary, schemas)) == is_kept
+    for node in others:
+        shop.on(node, f"systemctl stop {TIMER}.timer")
+
+
+def test_a_tcp_client_is_served_while_a_load_balancer_is_stopped(shop: Stack) -> None:
+    shop.settle()
+    done = drill(shop, "load-balancer/edge/process-stopped")
+    meet_the_objectives(done)
+    [client] = [each for each in done.json["drills"][0]["clients"] if each["name"].startswith("edge/tcp ")]
+    assert client["requests"] > 100
+
+
 def test_a_second_writable_node_fails_a_drill(shop: Stack) -> None:
     shop.settle()
-    replica = min(shop.status()["databases"]["main"]["replicas"])
+    replica = min(replicas(shop))
     shop.on(replica, f"systemd-run --on-active=25 --timer-property=AccuracySec=1s sh -c '{WRITABLE_FOR_A_MOMENT}'")
     [row] = drill(shop, "web/shop/process-stopped", "--seconds", "40").json["drills"]
     assert any("two nodes accepted writes" in reason for reason in row["reasons"]), row["reasons"]

@@ -3,10 +3,12 @@
 import re
 from collections.abc import Callable
 from dataclasses import replace
+from fnmatch import fnmatch
 from secrets import token_hex
 
 from cluster_cli.contract.drills import DrillTarget
 from cluster_cli.operations.drills.fault import NONSENSE, ROWS_DELETED, Fault, Request, Victim, full_disk, several
+from cluster_cli.operations.drills.missing_path import PATH, with_missing_path
 from cluster_cli.operations.drills.web_clients import root_certificate
 from cluster_node.backup.settings import LOCKS
 
@@ -14,13 +16,14 @@ SETTINGS = "/etc/cluster/backup.json"
 UNKNOWN_ACCESS_KEY = "[default]\naws_access_key_id = cluster-drill\naws_secret_access_key = cluster-drill\n"
 MISSING = "cluster-drill-missing"
 FAILED = ("BackupFailed", "FilesFailed")  # alerts
-ALL_JOBS, FREQUENT_JOBS = "cluster-backup@*", "cluster-backup@binlogs:*"
+RESTART_SECONDS = 5  # how long a repeated backup waits for the nodes that restart their service for files
+ALL_JOBS, FREQUENT_JOBS, FILE_JOBS = "cluster-backup@*", "cluster-backup@binlogs:*", "cluster-backup@files:*"
 
 
 def one_backup(victim: Victim, request: Request) -> Request:
     """Add two things to a request: the backup's unit, and the lock that it shares with other backups."""
-    name = victim.target.name.partition("/")[2]
-    return {**request, "units": [victim.target.job], "lock": f"{LOCKS}/copy-{name}"}
+    name, job = victim.target.name.partition("/")[2], victim.target.job
+    return {**request, "units": [job], "lock": f"{LOCKS}/{'files' if fnmatch(job, FILE_JOBS) else 'copy'}-{name}"}
 
 
 def failing(
@@ -100,7 +103,7 @@ BACKUP_FAULTS = (
         "key-wrong",
         "gets the wrong key",
         lambda victim: {"path": victim.target.key, "text": NONSENSE},
-        lambda target: target.key,
+        lambda target: target.job and target.key,
     ),
     failing(
         "bucket-key-wrong",
@@ -117,6 +120,22 @@ BACKUP_FAULTS = (
     failing("bucket-unreachable", "cannot reach its bucket", lambda _: {"offline": True}, has_bucket),
     failing("bucket-missing", "does not find its bucket", without_bucket, has_bucket),
     failing("bucket-empty", "finds no repository in its bucket", with_empty_bucket, has_bucket),
+    Fault(
+        "path-missing",
+        "a backup on {node} includes a path that does not exist, and is then repeated",
+        lambda victim: several(
+            {"fault": "linger", "pause": RESTART_SECONDS}, one_backup(victim, {"fault": "job"})
+        ),
+        applies=lambda target: target.file_nodes,
+        preparation=with_missing_path,
+        needs_force="other backups of files from the same nodes can fail during the drill",
+        only_this_service=True,
+        fails_job=True,
+        logs=lambda _: [PATH],
+        repeats_job=True,
+        clients_continue=True,
+        alerts=FAILED,
+    ),
     replace(
         full_disk("a backup on {node} finds a full disk, and is then repeated", full_repository, has_repository),
         fails_job=True,

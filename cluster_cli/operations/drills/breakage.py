@@ -17,7 +17,7 @@ class Breakage:
 
     def __init__(self, run: Run, guard: Guard) -> None:
         self.run, self.guard = run, guard
-        self.leftovers: list[Leftover] = []
+        self.leftovers: dict[str, Leftover] = {}  # by node
 
     def __enter__(self) -> "Breakage":
         return self
@@ -26,7 +26,11 @@ class Breakage:
         self, kind: type[BaseException] | None, error: BaseException | None, trace: TracebackType | None
     ) -> None:
         with ThreadPoolExecutor(max(1, len(self.leftovers))) as pool:
-            list(pool.map(lambda leftover: self.guard.undo(leftover["node"], leftover), self.leftovers))
+            list(pool.map(self.end, list(self.leftovers)))
+
+    def end(self, node: str) -> None:
+        """End the fault of a node now."""
+        self.guard.undo(node, self.leftovers.pop(node))
 
     def add(self, victim: Victim, request: Mapping[str, Any], seconds: float) -> float:
         """Inject a fault on a node, and return the Unix time at which it began."""
@@ -37,7 +41,7 @@ class Breakage:
         if is_lab or not without_power:  # a real machine boots again by itself, so there is nothing to undo
             leftover = {"what": "start" if without_power else "end", "node": node}
             self.guard.expect(node, leftover)
-            self.leftovers.append(leftover)
+            self.leftovers[node] = leftover
         if is_lab and without_power:
             return node_fault.cut_power(victim)
         return node_fault.start(victim, request, seconds)

@@ -2,15 +2,16 @@
 
 import time
 from collections.abc import Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from random import Random
 
 from cluster_cli.base.events import Step
 from cluster_cli.contract.host import Host
 from cluster_cli.nodes import ssh
+from cluster_cli.operations.drills import lost_primary
 from cluster_cli.operations.drills.breakage import Breakage
 from cluster_cli.operations.drills.catalogue import Drill
-from cluster_cli.operations.drills.fault import Victim
+from cluster_cli.operations.drills.fault import PRIMARY_LOST, UNTIL_BEGUN, Victim
 from cluster_cli.operations.drills.guard import Guard
 from cluster_cli.operations.drills.node_fault import ImpossibleError
 from cluster_cli.operations.status.gather import gather
@@ -34,15 +35,35 @@ class Settings:
     node: str | None = None
 
 
-def cause(run: Run, drill: Drill, guard: Guard, settings: Settings) -> tuple[list[str], float, float]:
-    """Inject the fault, and end it. Return the affected nodes, and the Unix times at which it began and ended."""
+@dataclass(frozen=True)
+class Caused:
+    """A fault that has ended.
+
+    Attributes:
+        nodes: The nodes that had the fault.
+        began: The Unix time at which it began.
+        ended: The Unix time at which it ended.
+        failover_error: Why the failover of the drill failed; "" if it succeeded, or if there was none.
+    """
+
+    nodes: list[str]
+    began: float
+    ended: float
+    failover_error: str
+
+
+def cause(run: Run, drill: Drill, guard: Guard, settings: Settings) -> Caused:
+    """Inject the fault, and end it."""
+    if fails_over := drill.fault.name == PRIMARY_LOST:
+        settings = replace(settings, node=lost_primary.primary_of(run, drill, settings.node))
     with Breakage(run, guard) as breakage:
         method = one_by_one if drill.fault.nodes else all_at_once
         begins = method(run, drill, breakage, settings)
         began = min(begins.values())
+        error = lost_primary.fail_over(run, drill, guard) if fails_over else ""
         wait_until(began + settings.seconds)
         ended = time.time()
-    return list(begins), began, ended
+    return Caused(list(begins), began, ended, error)
 
 
 def all_at_once(run: Run, drill: Drill, breakage: Breakage, settings: Settings) -> dict[str, float]:
@@ -68,9 +89,18 @@ def one_by_one(run: Run, drill: Drill, breakage: Breakage, settings: Settings) -
 
 
 def begin(run: Run, drill: Drill, breakage: Breakage, settings: Settings, host: Host) -> float:
-    """Inject the fault on a node, and return the Unix time at which it began."""
+    """Inject the fault on a node, after its preparation, and return the Unix time at which it began."""
     victim = Victim(drill.target, host, run.workspace)
-    return breakage.add(victim, drill.fault.request(victim), settings.seconds)
+    before = drill.fault.preparation(victim)
+
+    def prepare(other: Host) -> float:
+        return breakage.add(Victim(drill.target, other, run.workspace), before[other.name], settings.seconds)
+
+    ssh.on_all(map(run.workspace.host, before), prepare)
+    began = breakage.add(victim, drill.fault.request(victim), settings.seconds)
+    for node in (node for node, request in before.items() if UNTIL_BEGUN in request):
+        breakage.end(node)
+    return began
 
 
 def wait_until(moment: float) -> None:

@@ -1,5 +1,6 @@
 """The test clients of databases: their schema and database user, and the rows that they have written."""
 
+import sys
 from collections.abc import Collection, Iterator
 from contextlib import contextmanager
 from functools import partial
@@ -12,7 +13,7 @@ from cluster_cli.databases.live import Live
 from cluster_cli.databases.shell import writer
 from cluster_cli.operations.drills.clients import ClientSettings
 from cluster_cli.operations.drills.guard import Guard
-from cluster_cli.operations.drills.undo import ACCOUNT, REMOVE, SCHEMA, remove_rows_later
+from cluster_cli.operations.drills.undo import ACCOUNT, PROBES, REMOVE, SCHEMA, remove_rows_later
 from cluster_cli.operations.drills.web_clients import root_certificate
 from cluster_cli.render.workspace import Workspace
 from cluster_cli.services.database.status import client_addresses
@@ -21,7 +22,6 @@ from cluster_cli.topology.site_pairs import pair_of
 from cluster_node.drill.rows import TABLE
 
 CATCH_UP_SECONDS = 60.0  # for replicas to receive all rows
-PROBES = "probes"  # the table for the writes that show whether a node accepts writes
 PREFIX = "database "  # the start of a client's name
 CREATE = (
     f"{REMOVE} CREATE DATABASE {SCHEMA}; CREATE USER '{ACCOUNT}'@'%' IDENTIFIED BY '{{password}}'; "
@@ -64,8 +64,9 @@ def database_clients(
             )
         yield found
     finally:
-        for name, leftover in leftovers.items():
-            guard.undo(f"rows of {name}", leftover)
+        if not isinstance(sys.exception(), KeyboardInterrupt):  # after Ctrl-C, the guard removes them
+            for name, leftover in leftovers.items():
+                guard.undo(f"rows of {name}", leftover)
 
 
 def rows_on_nodes(workspace: Workspace, client: str, wanted: set[int]) -> dict[str, set[int] | None]:

@@ -1,8 +1,8 @@
-"""The faults that only database servers can have. The real data stays unchanged."""
+"""The faults that only database servers can have. Only `primary-lost` can replace the data of a node."""
 
 from cluster_cli.databases.live import CLIENTS
-from cluster_cli.operations.drills.fault import STOPPED, Fault, Request, Victim, several
-from cluster_cli.operations.drills.undo import ACCOUNT, ON_WRITER
+from cluster_cli.operations.drills.fault import NO_POWER, PRIMARY_LOST, STOPPED, Fault, Request, Victim, several
+from cluster_cli.operations.drills.undo import ACCOUNT, on_writer
 
 READERS = ("cluster-backup-source",)  # units that read the files of a database server
 
@@ -22,7 +22,7 @@ def blocked_logins(victim: Victim) -> Request:
     replicas = victim.addresses(set(victim.target.nodes) - {victim.host.name})
     change = {
         "fault": "hang",
-        "words": ["sh", "-c", ON_WRITER.format(client=client, sql=f"ALTER USER {ACCOUNT} ACCOUNT UNLOCK")],
+        "words": ["sh", "-c", on_writer(client, f"ALTER USER {ACCOUNT} ACCOUNT UNLOCK")],
         "otherwise": "the statement did not wait for a replica; only the primary can have this fault",
         "probe": [*client.split(), "-e", "SELECT 1"],
         "units": [unit],
@@ -53,6 +53,8 @@ DATABASE_FAULTS = (
         needs_force="the node copies all data from another node into its memory",
         only_this_service=True,
         needs_copy=True,
+        needs_health=True,
+        seconds=45,
         clients_continue=True,
     ),
     Fault(
@@ -64,6 +66,15 @@ DATABASE_FAULTS = (
         only_this_service=True,
         clients_continue=True,
         alerts=STOPPED,
+    ),
+    Fault(
+        PRIMARY_LOST,
+        "{node} loses power, a replica is promoted, and the old primary rejoins",
+        lambda _: {"fault": NO_POWER},
+        applies=lambda target: target.waits_for_replica,
+        needs_force="writes pause, the replica stays the primary, and the old primary may need a new copy",
+        needs_health=True,
+        alerts=("NodeDown",),
     ),
     Fault(
         "logins-blocked",

@@ -1,7 +1,7 @@
 """Run one drill: start the test clients, inject and end the fault, wait for recovery, and evaluate the result."""
 
 import time
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
 
 from cluster_cli.base.attempts import attempts
 from cluster_cli.base.errors import ClusterError
@@ -9,16 +9,19 @@ from cluster_cli.base.events import Step
 from cluster_cli.operations.drills import deleted_rows
 from cluster_cli.operations.drills.cache_clients import cache_clients
 from cluster_cli.operations.drills.catalogue import Drill
-from cluster_cli.operations.drills.cause import Settings, cause
+from cluster_cli.operations.drills.cause import Caused, Settings, cause
 from cluster_cli.operations.drills.clients import Clients
 from cluster_cli.operations.drills.database_clients import database_clients, rows_on_nodes
+from cluster_cli.operations.drills.fault import PRIMARY_LOST
 from cluster_cli.operations.drills.guard import Guard, sentence
 from cluster_cli.operations.drills.job import job_problems, unnoticed_fault
 from cluster_cli.operations.drills.judge import Observed, failed_checks, judged
 from cluster_cli.operations.drills.log_clients import log_clients, records_on_receivers
+from cluster_cli.operations.drills.lost_primary import return_old_primary
 from cluster_cli.operations.drills.node_fault import FaultError, ImpossibleError
-from cluster_cli.operations.drills.recoveries import recover_databases
+from cluster_cli.operations.drills.recoveries import LAB_SECONDS, MACHINE_SECONDS, recover_databases, recoveries_of
 from cluster_cli.operations.drills.result import Drilled, utc
+from cluster_cli.operations.drills.shipping import shipped_counts, unshipped
 from cluster_cli.operations.drills.watch import Watch, changes
 from cluster_cli.operations.drills.web_clients import web_clients
 from cluster_cli.operations.drills.writers import all_writers
@@ -26,9 +29,6 @@ from cluster_cli.operations.status.gather import gather
 from cluster_cli.runs.run import Run
 
 BEFORE_SECONDS = 1.0  # how long the clients run before the fault
-# How long the cluster may take to become healthy again by itself. A real machine that lost power needs minutes to
-# boot.
-LAB_SECONDS, MACHINE_SECONDS = 300.0, 600.0
 STABLE_SECONDS = 4.0
 STATUS_SECONDS = 1.0  # pause between status queries, because the queries slow down the recovery of the nodes
 
@@ -38,10 +38,11 @@ def perform(run: Run, drill: Drill, guard: Guard, settings: Settings, *, is_last
 
     The last drill of a series verifies the whole cluster. The others verify the nodes that had the fault.
     """
-    try:
-        return judged(run, drill, observe(run, drill, guard, settings), whole=is_last)
-    except FaultError as error:
-        return not_caused(run, drill, guard, error, is_last=is_last)
+    with guard.expecting(recoveries_of(run.workspace.topology, drill)):
+        try:
+            return judged(run, drill, observe(run, drill, guard, settings), whole=is_last)
+        except FaultError as error:
+            return not_caused(run, drill, guard, error, is_last=is_last)
 
 
 def not_caused(run: Run, drill: Drill, guard: Guard, error: FaultError, *, is_last: bool) -> Drilled:
@@ -66,6 +67,7 @@ def not_caused(run: Run, drill: Drill, guard: Guard, error: FaultError, *, is_la
 def observe(run: Run, drill: Drill, guard: Guard, settings: Settings) -> Observed:
     """Inject the fault while clients work, and wait until the cluster is healthy again."""
     workspace, emptied = run.workspace, deleted_rows.client_of(run, drill)
+    shipped = shipped_counts(workspace, drill.target)
     with database_clients(workspace, guard) as databases:
         caches = list(cache_clients(workspace))
         request = {"web": list(web_clients(workspace)), "database": databases, "cache": caches}
@@ -80,11 +82,9 @@ def observe(run: Run, drill: Drill, guard: Guard, settings: Settings) -> Observe
                 why = f"the clients cannot write to {emptied}; run the clients on a node: --clients-on NODE"
                 raise ImpossibleError("the fault could not be injected", where=drill.target.nodes[0], why=why)
             time.sleep(BEFORE_SECONDS)
-            nodes, began, ended = cause(run, drill, guard, settings)
-            text = f"the fault has ended after {ended - began:.0f} s; waiting until the cluster is healthy"
-            run.emit(Step(drill.name, text, keep=True))
-            host = workspace.host(nodes[0])
-            failed = [*unnoticed_fault(host, drill, began), *job_problems(host, drill)]
+            caused = cause(run, drill, guard, settings)
+            nodes, began, ended = caused.nodes, caused.began, caused.ended
+            failed = list(finish(run, drill, caused))
             healthy, problems = repaired(run, drill)
         rows = records_on_receivers(workspace, records)
         clients.include(records)
@@ -97,15 +97,34 @@ def observe(run: Run, drill: Drill, guard: Guard, settings: Settings) -> Observe
                 failed.append(f"{name}: the test rows on {unread} cannot be read, so writes may be lost")
         rows |= {each["name"]: [clients.kept(each["name"])] for each in caches}
     failures = [problem for each in writers for problem in each.problems()]
+    failures += unshipped(run, drill.name, shipped)
     if emptied:
         try:
-            restored = deleted_rows.restored(run, drill, guard, host, began)
+            restored = deleted_rows.restored(run, drill, guard, workspace.host(nodes[0]), began)
             rows[emptied] = [numbers | restored for numbers in rows[emptied]]
         except ClusterError as error:
             failures.append(sentence(error))
     problems += [*failed, *guard.new_failures()]
     seen = list(changes(watch.samples, began))
     return Observed(nodes, began, ended, healthy, problems, clients, unmeasured, rows, seen, failures)
+
+
+def finish(run: Run, drill: Drill, caused: Caused) -> Iterator[str]:
+    """Take the steps that follow the end of a fault, and yield what went wrong."""
+    text = f"the fault has ended after {caused.ended - caused.began:.0f} s; waiting until the cluster is healthy"
+    run.emit(Step(drill.name, text, keep=True))
+    host = run.workspace.host(caused.nodes[0])
+    yield from unnoticed_fault(host, drill, caused.began)
+    yield from job_problems(host, drill)
+    if caused.failover_error:
+        yield caused.failover_error
+    if drill.fault.name == PRIMARY_LOST:
+        yield from return_old_primary(run, drill, host.name, repair_seconds(run))
+
+
+def repair_seconds(run: Run) -> float:
+    """Return how long the cluster may take to become healthy again."""
+    return LAB_SECONDS if run.workspace.topology.is_lab else MACHINE_SECONDS
 
 
 def idle_clients(clients: Clients) -> Mapping[str, str]:
@@ -125,7 +144,7 @@ def repaired(run: Run, drill: Drill) -> tuple[float, list[str]]:
     Returns:
         The Unix time at which the cluster became healthy or the wait ended, and the problems that remain.
     """
-    seconds, since = LAB_SECONDS if run.workspace.topology.is_lab else MACHINE_SECONDS, 0.0
+    seconds, since = repair_seconds(run), 0.0
     problems: list[str] = []
     for _ in attempts(seconds, every=STATUS_SECONDS):
         try:

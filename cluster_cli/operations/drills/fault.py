@@ -1,6 +1,6 @@
 """What a fault is. Its request tells the program `cluster_node.drill.fault` how to inject it on a node."""
 
-from collections.abc import Callable, Collection, Mapping
+from collections.abc import Callable, Collection, Iterable, Mapping
 from dataclasses import dataclass
 from typing import Any
 
@@ -11,7 +11,9 @@ from cluster_cli.render.workspace import Workspace
 Request = Mapping[str, Any]
 DISK_FULL = "disk-full"
 NO_POWER = "power"  # in a lab, the container engine injects this fault
+PRIMARY_LOST = "primary-lost"  # the control machine promotes a replica while this fault lasts
 ROWS_DELETED = "rows-deleted"  # the control machine injects this fault, on the node that takes writes
+UNTIL_BEGUN = "until_begun"  # a key in the request of a preparation that ends as soon as the fault has begun
 # --no-block, because a starting database server could wait for its peers for longer than the fault lasts
 RESTART = ["systemctl", "restart", "--no-block"]
 NONSENSE = "this line is no valid configuration {\n"
@@ -46,15 +48,20 @@ class Fault:
         what: A description for the user, with the placeholders {node} and {unit}.
         request: A function that returns the request for the program that injects the fault on the node.
         applies: A function that returns whether a service can have this fault.
+        preparation: A function that returns requests for other nodes, by node. They are injected just before the
+            fault, and end with it, unless they have the key UNTIL_BEGUN.
         not_in_lab: The reason why a container cannot have this fault, or "" if it can.
         needs_force: The reason why the fault needs --force, or "" if it does not. Such a fault either interrupts
             clients for as long as it lasts, or harms data.
         nodes: How many nodes fail, one after the other, and then stay down together. 0 means all nodes at once.
         only_this_service: Whether the node's other services keep working.
         fails_job: Whether the service's job must report an error during the fault.
+        logs: A function that returns the texts that a node must log during the fault.
+        logged_by: The unit that logs them, or "" for the service or its job.
         repeats_job: Whether the service's job is run again after the fault. The drill fails if that run fails.
-        needs_copy: Whether the node must copy all data from another node before the fault ends. Such a fault
-            needs a healthy cluster, even with --force.
+        needs_copy: Whether the node must copy all data from another node before the fault ends.
+        needs_health: Whether the fault needs a healthy cluster, even with --force.
+        seconds: How long the fault must last at least, unless the user sets the duration.
         clients_continue: Whether clients must be served during the fault, although it needs --force.
         alerts: The expected alerts. If the fault lasts long enough, at least one must be pending or firing.
         alert_delay: The seconds until the metrics of the node show the fault.
@@ -64,13 +71,18 @@ class Fault:
     what: str
     request: Callable[[Victim], Request]
     applies: Callable[[DrillTarget], object] = lambda _: True
+    preparation: Callable[[Victim], Mapping[str, Request]] = lambda _: {}
     not_in_lab: str = ""
     needs_force: str = ""
     nodes: int = 1
     only_this_service: bool = False
     fails_job: bool = False
+    logs: Callable[[Host], Iterable[str]] = lambda _: ()
+    logged_by: str = ""
     repeats_job: bool = False
     needs_copy: bool = False
+    needs_health: bool = False
+    seconds: int = 0
     clients_continue: bool = False
     alerts: tuple[str, ...] = ()
     alert_delay: int = 0

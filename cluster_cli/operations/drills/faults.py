@@ -15,6 +15,7 @@ from cluster_cli.operations.drills.fault import (
     Victim,
     full_disk,
 )
+from cluster_cli.operations.drills.hanging_commits import HANGING_COMMITS
 from cluster_cli.operations.drills.log_faults import LOG_FAULTS
 
 KEEP_RUNNING = ("ssh", "cluster-firewall")  # not frozen, so that the control machine can still reach the node
@@ -133,6 +134,7 @@ FAULTS = (
     process_fault("process-frozen", "hangs", "freeze"),
     *BACKUP_FAULTS,
     *DATABASE_FAULTS,
+    HANGING_COMMITS,
     *LOG_FAULTS,
     Fault(
         "configuration-broken",

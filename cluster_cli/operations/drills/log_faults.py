@@ -1,7 +1,8 @@
-"""The faults that only a log sender can have. docs/how-to/logs.md says which of them lose records."""
+"""The faults that only log senders and shippers can have. docs/how-to/logs.md says which of them lose records."""
 
-from cluster_cli.operations.drills.fault import RESTART, Fault, Request, several
-from cluster_cli.services.logs.service import SENDER
+from cluster_cli.contract.host import Host
+from cluster_cli.operations.drills.fault import RESTART, Fault, Request, Victim, several
+from cluster_cli.services.logs.service import SENDER, SHIPPER, SHIPPING
 from cluster_cli.topology.logs import LOGS_PORT
 
 CONFIGURATION = "/etc/cluster/logs/sender.conf"
@@ -35,6 +36,23 @@ def sender_fault(name: str, what: str, request: Request, needs_force: str) -> Fa
     )
 
 
+def unknown_login(victim: Victim) -> Request:
+    """Return the request to restart the shipper with wrong secrets.
+
+    The user name is wrong too, so that the failed logins cannot lock the real account.
+    """
+    edits = {
+        victim.target.key: [r'(?m)^(\s*"[^"]+": )".*"', r'\1"cluster-drill"'],
+        f"{SHIPPING}/settings.json": ['"user": ".*"', '"user": "cluster-drill"'],
+    }
+    return {"fault": "replace", "edits": edits, "units": [SHIPPER], "then": [*RESTART, SHIPPER]}
+
+
+def destinations(host: Host, *, with_secret: bool = False) -> list[str]:
+    """Return the destinations of a receiver, as its shipper names them in error messages."""
+    return [f"{row['name']} ({row['url']})" for row in host.vars["logs_ship"] if row["secret"] or not with_secret]
+
+
 LOG_FAULTS = (
     sender_fault(
         "queue-full",
@@ -65,5 +83,26 @@ LOG_FAULTS = (
         "a service on {node} exceeds the rate limit of journald",
         {"fault": "run", "words": FLOOD.split()},
         "a few thousand useless records stay in the logs",
+    ),
+    Fault(
+        "destinations-unreachable",
+        "{unit} on {node} cannot reach its destinations",
+        lambda _: {
+            **several({"fault": "stop"}, {"fault": "job", "offline": True}),
+            "units": [f"{SHIPPER}.service"],
+        },
+        applies=lambda target: target.unit == SHIPPER,
+        only_this_service=True,
+        logs=destinations,
+    ),
+    Fault(
+        "login-refused",
+        "{unit} on {node} sends wrong passwords and tokens to its destinations",
+        unknown_login,
+        applies=lambda target: target.unit == SHIPPER and target.key,
+        needs_force="the destinations see a few failed logins, and might block the node",
+        only_this_service=True,
+        logs=lambda host: destinations(host, with_secret=True),
+        clients_continue=True,
     ),
 )

@@ -1,13 +1,15 @@
-"""Let a restarted primary of a database in mode replication take writes again.
+"""Bring back the restarted primary of a database in mode replication.
 
-Such a server starts read-only, and waits for an operator to run `cluster up --only database`. A drill takes the
-same steps, but changes no configuration.
+Such a server starts read-only, and waits for an operator to run `cluster up --only database`, or `cluster rejoin`
+after a failover. A drill takes the same steps, but changes no configuration.
 """
 
 from cluster_cli.base.errors import ClusterError
+from cluster_cli.databases import rejoin
 from cluster_cli.databases.live import Live
-from cluster_cli.databases.replication.nodes import node_states, step
-from cluster_cli.databases.replication.switchover import follow
+from cluster_cli.databases.replication.nodes import node_states, step, writers
+from cluster_cli.databases.replication.rejoin import START_SECONDS
+from cluster_cli.databases.replication.switchover import follow, redirect
 from cluster_cli.services.database.replication_plan import ATTACH, plan
 
 STEP_SECONDS = 120
@@ -32,3 +34,33 @@ def resume_primary(live: Live) -> None:
         step(live, primary, "promote", seconds=STEP_SECONDS)
     for node in (node for node, part in decision.parts.items() if part.kind == ATTACH):
         follow(live, node, primary)
+
+
+def bring_back(live: Live, old: str) -> str:
+    """Let the old primary follow the new one, even if the failover was interrupted.
+
+    If no replica was promoted, only start the old server, for `resume_primary`. Return what a new copy has
+    replaced, or "" if there was none. Raises ClusterError on a failure.
+    """
+    states = node_states(live)
+    if (own := states[old]) is None:
+        raise ClusterError(f"{old} does not answer", hint=f"when it is back: cluster rejoin {old}")
+    new = next((node for node in writers(states) if node != old), "")
+    if not new:
+        if not own.running:
+            step(live, old, "start", seconds=START_SECONDS)
+        return ""
+    if behind := [node for node, state in states.items() if node != new and state and state.follows == old]:
+        redirect(live, behind, old, new)
+    return rejoin_node(live, old) if own.follows != new else ""
+
+
+def rejoin_node(live: Live, node: str) -> str:
+    """Do what `cluster rejoin` does. If the node gets a new copy, return what happens to its old data."""
+    steps = rejoin.make_plan(live, node, clone=False)
+    if steps.first:
+        steps.first.run(live)
+        steps = rejoin.make_plan(live, node, clone=False)
+    live.tell("", f"rejoin: {steps.will}" + (f"; {steps.stake}" if steps.stake else ""))
+    rejoin.carry_out(live, steps)
+    return steps.stake

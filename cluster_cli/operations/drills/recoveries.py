@@ -1,7 +1,7 @@
 """Take the steps that a database needs from an operator after a fault.
 
 No operator can take them while a drill holds the cluster's lock. The steps change no configuration, and never
-discard the writes of a node. A Galera group needs none, because it starts again when all its nodes are back.
+discard acknowledged writes. A Galera group needs none, because it starts again when all its nodes are back.
 """
 
 import time
@@ -13,21 +13,48 @@ from cluster_cli.databases.mode import Outage
 from cluster_cli.databases.operation import progress_reporter
 from cluster_cli.operations.drills.catalogue import Drill
 from cluster_cli.operations.drills.primaries import resume_primary
+from cluster_cli.operations.drills.undo import Leftover
 from cluster_cli.runs.run import Run
+from cluster_cli.topology.model import Topology
 from cluster_node.base.majority import majority_of
 
+# How long the cluster may take to become healthy again by itself. A real machine that lost power needs minutes to
+# boot.
+LAB_SECONDS, MACHINE_SECONDS = 300.0, 600.0
+RECOVERY, KEY = "recovery", "writes of {}"  # the kind of these leftovers, and their key for the guard
 DOWN_SECONDS = 5.0  # how long a group must be down, because it also seems down while it elects a primary
+
+
+def recovery(name: str, failed: int) -> dict[str, str]:
+    """Return the leftover for a database of which `failed` nodes have the fault."""
+    return {"what": RECOVERY, "database": name, "failed": str(failed)}
+
+
+def recoveries_of(topology: Topology, drill: Drill) -> dict[str, Leftover]:
+    """Return the leftover of each database that may need an operator after a drill, by its key for the guard."""
+    found: dict[str, Leftover] = {}
+    for name, database in topology.databases.items():
+        shared = len(set(database.nodes) & set(drill.target.nodes))
+        if shared and database.mode != "galera":
+            found[KEY.format(name)] = recovery(name, failed=min(shared, drill.fault.nodes or shared))
+    return found
 
 
 def recover_databases(run: Run, drill: Drill) -> None:
     """Let the databases on the drill's nodes take writes again. Raises ClusterError if one needs an operator."""
-    for name, database in run.workspace.topology.databases.items():
-        shared = len(set(database.nodes) & set(drill.target.nodes))
-        live = Live(name, database, run.workspace, progress_reporter(run, drill.name))
-        if shared and database.mode == "replication":
-            resume_primary(live)
-        elif shared and database.mode == "group_replication":
-            restart_group(live, failed=min(shared, drill.fault.nodes or shared))
+    topology = run.workspace.topology
+    for leftover in recoveries_of(topology, drill).values():
+        name = leftover["database"]
+        live = Live(name, topology.databases[name], run.workspace, progress_reporter(run, drill.name))
+        recover_database(live, leftover)
+
+
+def recover_database(live: Live, leftover: Leftover) -> None:
+    """Let a database take writes again, if all its servers are back."""
+    if live.database.mode == "replication":
+        resume_primary(live)
+    else:
+        restart_group(live, int(leftover["failed"]))
 
 
 def restart_group(live: Live, failed: int) -> None:

@@ -8,17 +8,17 @@ from cluster_cli.databases.live import CLIENTS, Live
 from cluster_cli.databases.shell import writer
 from cluster_cli.lab.workspace_lab import lab_of
 from cluster_cli.nodes import ssh
+from cluster_cli.operations.drills.writer_questions import NOT_READ_ONLY, PRIMARY_QUESTIONS
 from cluster_cli.render.workspace import Workspace
 from cluster_node.drill.fault import FOLDER, REQUEST
 
 # a change to undo: "what" names a function in UNDO, and the other keys are its arguments
 Leftover = Mapping[str, str]
 SCHEMA = ACCOUNT = "cluster_drill"
+PROBES = "probes"  # the table for the writes that show whether a node accepts writes
 REMOVE = f"DROP USER IF EXISTS {ACCOUNT}; DROP DATABASE IF EXISTS {SCHEMA};"
 # A timer on the database nodes removes the drill's schema and user if the control machine fails.
 TIMER, LATER_SECONDS = "cluster-drill-rows", 900  # longer than a drill
-# Runs statements only on a node that accepts writes, because on a replica they would create errant GTIDs.
-ON_WRITER = """[ "$({client} -e 'SELECT @@global.read_only')" != 0 ] || {client} -e '{sql}'"""
 END_SECONDS = 60
 STOP = "systemctl stop cluster-drill"
 # Ending a fault deletes its request file. If the file still exists, the last attempt failed, so try again. If the
@@ -44,17 +44,37 @@ def end(workspace: Workspace, leftover: Leftover) -> None:
         raise ClusterError("the fault did not end", where=host.name, why=answer.err.strip(), hint=hint)
 
 
+def on_writer(client: str, sql: str, question: str = NOT_READ_ONLY) -> str:
+    """Return a shell command that runs statements only if the server accepts writes, according to `question`.
+
+    On a replica, the statements would create errant GTIDs.
+    """
+    return f'[ "$({client} -e {ssh.quoted(question)} | cut -f1)" != 1 ] || {client} -e {ssh.quoted(sql)}'
+
+
+def removal_question(live: Live) -> str:
+    """Return the query that says whether a server can remove the test user.
+
+    A primary needs a replica for that. Otherwise the statement hangs, and on MySQL it blocks all logins.
+    """
+    return PRIMARY_QUESTIONS[live.database.engine] if live.database.mode == "replication" else NOT_READ_ONLY
+
+
 def remove_rows(workspace: Workspace, leftover: Leftover) -> None:
     """Remove the test schema and the test user of a drill from a database."""
     name = leftover["database"]
     live = active_site(Live(name, workspace.topology.databases[name], workspace))
-    live.ask(writer(live), REMOVE)
+    node = writer(live)
+    if live.database.mode == "replication" and live.ask(node, removal_question(live))[0][0] != "1":
+        what, why = f"the test rows of {name} were not removed", "no replica confirms writes"
+        raise ClusterError(what, where=node, why=why, hint="see: cluster status; the next drill removes them")
+    live.ask(node, REMOVE)
     live.on_all(live.nodes, lambda node: live.run(node, f"systemctl stop {TIMER}.timer"))
 
 
 def remove_rows_later(live: Live) -> None:
     """Start a timer on the database's nodes that removes the test schema and user. `remove_rows` cancels it."""
-    command = ON_WRITER.format(client=CLIENTS[live.database.engine], sql=REMOVE)
+    command = on_writer(CLIENTS[live.database.engine], REMOVE, removal_question(live))
     unit = f"systemd-run --quiet --collect --unit={TIMER} --on-active={LATER_SECONDS} sh -c {ssh.quoted(command)}"
     live.on_all(live.nodes, lambda node: live.run(node, f"systemctl stop {TIMER}.timer; {unit}"))
 

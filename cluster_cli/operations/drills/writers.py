@@ -9,30 +9,15 @@ from cluster_cli.contract.host import Host
 from cluster_cli.databases.active_site import active_site
 from cluster_cli.databases.live import Live
 from cluster_cli.nodes import sessions
-from cluster_cli.operations.drills.database_clients import PROBES
 from cluster_cli.operations.drills.feeds import Feeds, over_ssh
 from cluster_cli.operations.drills.overlaps import Sample, two_writers
-from cluster_cli.operations.drills.undo import SCHEMA
+from cluster_cli.operations.drills.undo import PROBES, SCHEMA
+from cluster_cli.operations.drills.writer_questions import GROUP_QUESTION, PRIMARY_QUESTIONS
 from cluster_cli.render.workspace import Workspace
 from cluster_node.base import mysql
 from cluster_node.drill import writable
 
 PROGRAM = sessions.importing(mysql, Path(writable.__file__).read_text("utf-8") + "\n\nmain()\n")
-# A server that does not wait for replicas accepts writes alone. A disconnected primary still counts its replicas
-# for a while, so no write may be waiting for a replica either.
-QUESTION = (
-    "SELECT @@read_only = 0 AND (NOT @@rpl_semi_sync_{role}_enabled OR VARIABLE_VALUE > 0 AND NOT EXISTS "
-    "(SELECT 1 FROM information_schema.processlist WHERE state LIKE 'Waiting for semi-sync ACK%' AND time > 1)) "
-    "AS accepts, NOT @@rpl_semi_sync_{role}_enabled AS alone "
-    "FROM {schema}.global_status WHERE VARIABLE_NAME = 'Rpl_semi_sync_{role}_clients'"
-)
-QUESTIONS = {
-    "mariadb": QUESTION.format(schema="information_schema", role="master"),
-    "mysql": QUESTION.format(schema="performance_schema", role="source"),
-}
-# Not super_read_only: it is off during a clone, although only root can write then. offline_mode keeps writes away
-# from a new group, where they could hang, but it does not stop root.
-GROUP_QUESTION = "SELECT @@read_only = 0 AND @@offline_mode = 0 AS accepts, 0 AS alone"
 SOURCES = {"mariadb": "SHOW SLAVE STATUS", "mysql": "SHOW REPLICA STATUS"}
 Connect = Callable[[Host, Sequence[str]], Sequence[str]]
 
@@ -44,7 +29,7 @@ def statements(mode: str, engine: str, table: str) -> dict[str, str]:
     In mode `replication`, a primary that is cut off would keep that write, and differ from the new primary.
     """
     if mode == "replication":
-        return {"question": QUESTIONS[engine], "write": "", "source": SOURCES[engine]}
+        return {"question": PRIMARY_QUESTIONS[engine], "write": "", "source": SOURCES[engine]}
     if mode == "group_replication":
         return {"question": GROUP_QUESTION, "write": f"REPLACE INTO {table} VALUES (1, NOW(6))", "source": ""}
     return {}

@@ -4,7 +4,7 @@ from collections.abc import Iterator
 
 from cluster_cli.contract.drills import DrillTarget
 from cluster_cli.contract.members import Members
-from cluster_cli.services.backup.variables import file_sets
+from cluster_cli.services.backup.variables import file_sets, own_file_sets
 from cluster_cli.topology.database_copies import backed_up, backup_nodes_of
 from cluster_cli.topology.model import Topology
 
@@ -16,7 +16,7 @@ def drills(topology: Topology) -> Iterator[DrillTarget]:
     """Yield the backup nodes of each database and file set. No client needs them, so a drill may stop them all."""
     if not (backup := topology.backup):
         return
-    databases = backed_up(topology)
+    databases, files = backed_up(topology), own_file_sets(topology)
     jobs = dict.fromkeys(databases, "incremental") | dict.fromkeys(file_sets(topology), "files")
     for name, job in jobs.items():
         stores = {node: backup.store_of(node) for node in backup_nodes_of(topology, name)}
@@ -29,6 +29,7 @@ def drills(topology: Topology) -> Iterator[DrillTarget]:
             clients_wait=True,
             job=f"cluster-backup@{job}:{name}.service",
             restores_rows=name in databases,
+            file_nodes=files[name].nodes if name in files else (),
             key=KEY,
             repository={node: store.path for node, store in stores.items() if store.s3 is None},
             bucket_key=BUCKET_KEY if all(store.s3 for store in stores.values()) else "",

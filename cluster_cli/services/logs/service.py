@@ -19,6 +19,7 @@ from cluster_cli.topology.sources import every_node
 SENDER, RECEIVER, SHIPPER = "cluster-log-sender", "cluster-log-receiver", "cluster-log-shipper"
 STORE, CONFIGURATION = "/var/log/cluster", "/etc/cluster/logs/receiver.conf"
 QUEUES = f"/var/lib/{SENDER}"
+SHIPPING = "/etc/cluster/logs/shipping"  # the directory with the shipper's settings and secrets
 
 
 def on_node(cluster: Cluster, node: str) -> Iterator[Role]:
@@ -52,7 +53,7 @@ def first_sender(topology: Topology) -> str:
 
 
 def drills(topology: Topology) -> Iterator[DrillTarget]:
-    """Yield the receivers and one sender. The test client writes its records on this sender's node."""
+    """Yield the receivers, their shipper, and one sender. The test client writes on this sender's node."""
     for receivers in members(topology):
         yield DrillTarget(
             "logs/receivers",
@@ -64,6 +65,17 @@ def drills(topology: Topology) -> Iterator[DrillTarget]:
             configuration=CONFIGURATION,
             certificate=CERTIFICATE,
         )
+        if topology.logs and topology.logs.ship:
+            logs_in = any(endpoint.secret for endpoint in topology.logs.ship.values())
+            yield DrillTarget(
+                "logs/shipper",
+                (receivers,),
+                SHIPPER,
+                port=0,
+                only_process=True,
+                clients_wait=True,
+                key=f"{SHIPPING}/secrets.json" if logs_in else "",
+            )
     if node := first_sender(topology):
         senders = Members("logs", "sender", (node,), needed=0)
         yield DrillTarget(

@@ -9,6 +9,7 @@ from pathlib import Path
 from typing import Any
 
 from cluster_cli.operations.drills import catalogue
+from cluster_cli.operations.drills.series import LOG
 from cluster_cli.operations.drills.undo import ACCOUNT, SCHEMA, TIMER
 from cluster_cli.render.load import parse
 from cluster_node.drill.delay import DETOUR
@@ -18,6 +19,7 @@ from cluster_node.drill.packets import TABLE
 from ..conftest import Stack
 from .command import Done, cluster, start, wait_for
 
+PRIMARY_LOST = "database/main/primary-lost"
 LEFT_SECONDS = 60  # time limit for the nodes to clean up after a killed drill
 HEALTHY_SECONDS = 300  # as in a drill; a database node must also rejoin its group
 # Prints what is left of a fault: its unit, packet rules, interfaces, files, mounts and frozen processes.
@@ -67,22 +69,37 @@ def end_and_lose_nothing(stack: Stack, name: str, *allowed: str, options: Sequen
     return row
 
 
-def kill_drill(stack: Stack, name: str, since: str, moment: float) -> None:
-    """Kill a drill `moment` seconds after its "start" or its "fault", and wait until nothing of it is left."""
+def replicas(stack: Stack) -> list[str]:
+    """Return the replicas of the database `main`."""
+    return list(stack.status()["databases"]["main"]["replicas"])
+
+
+def replace_the_primary(stack: Stack) -> None:
+    """Run the drill `primary-lost`, and check that the old primary is a replica afterwards."""
+    [old] = end_and_lose_nothing(stack, PRIMARY_LOST)["nodes"]
+    assert old in replicas(stack)
+
+
+def kill_drill(
+    stack: Stack, name: str, since: str, moment: float, *options: str, sent: int = signal.SIGKILL
+) -> None:
+    """Kill a drill `moment` seconds after its "start", its "fault" or a message, and wait for the undo."""
     nodes, databases = stack.workspace.topology.nodes, stack.workspace.topology.databases.values()
-    process = start("drill", name, "-C", stack.folder, "--plain")
+    process = start("drill", name, "-C", stack.folder, "--plain", *options)
     assert process.stderr
     lines = (line for line in process.stderr if name in line)  # lines say "a node" until one is chosen
-    assert any(since == "start" or "a node" not in line for line in lines), f"{name} ended before its {since}"
+    reached = {"start": lambda _: True, "fault": lambda line: "a node" not in line}
+    assert any(map(reached.get(since, lambda line: since in line), lines)), f"{name} ended before its {since}"
     time.sleep(moment)
     assert process.poll() is None, f"{name} had ended after {moment:.1f} s"
-    os.killpg(process.pid, signal.SIGKILL)
+    os.killpg(process.pid, sent)
     killed, active = time.monotonic(), [node for node in nodes if remains(stack, node, FAULT)]
     checks = [*((node, FAULT) for node in nodes), *((node, ROWS) for each in databases for node in each.nodes)]
     wait_for("nothing to be left", lambda: not any(remains(stack, *each) for each in checks), LEFT_SECONDS, 1)
     clean = time.monotonic() - killed
     stack.settle(HEALTHY_SECONDS)
     process.communicate(timeout=10)
+    assert [text for log in stack.workspace.paths.state.glob(f"runs/*/{LOG}") if (text := log.read_text())] == []
     print(
         f"{name}, killed {moment:.1f} s after its {since}, with a fault on {', '.join(active) or 'no node'}: "
         f"nothing left after {clean:.1f} s, healthy after {time.monotonic() - killed:.1f} s "

@@ -57,6 +57,19 @@ def test_only_one_choice_is_accepted(folder: Path, words: tuple[str, ...]) -> No
     assert "use only one of" in done.exception.what
 
 
+@pytest.mark.parametrize(("words", "expected"), [((), "not healthy"), (("--force",), "confirmation")])
+def test_an_unhealthy_cluster_needs_force(
+    folder: Path, words: tuple[str, ...], expected: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    def confirm(*_: object, **__: object) -> None:
+        raise ClusterError("the drill got as far as the confirmation")
+
+    monkeypatch.setattr(consent, "is_down", lambda _: False)
+    monkeypatch.setattr(consent, "gather", lambda *_: {"problems": ["b is unreachable"]})
+    monkeypatch.setattr(consent, "confirm", confirm)
+    assert expected in str(drill(folder, "database/main/node-killed", *words).exception)
+
+
 def test_even_force_does_not_hide_the_data_of_an_unhealthy_cluster(
     folder: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:

@@ -62,6 +62,22 @@ def test_a_blocked_port_of_a_mysql_group_needs_force() -> None:
     assert "no other node would take over" in found.needs_force
 
 
+@pytest.mark.parametrize(
+    ("database", "expected"),
+    [
+        ("engine: mysql, mode: group_replication", {"commits-hang"}),
+        ("engine: mysql, mode: replication", {"primary-lost", "logins-blocked"}),
+        ("mode: replication", {"primary-lost"}),
+        ("mode: galera", set()),
+    ],
+)
+def test_the_faults_of_one_mode_need_force(database: str, expected: set[str]) -> None:
+    found = known(TOPOLOGY.replace("through: edge", f"through: edge, {database}"))
+    special = [drill for drill in found if drill.fault.name in ("commits-hang", "primary-lost", "logins-blocked")]
+    assert {drill.fault.name for drill in special} == expected
+    assert all(drill.needs_force for drill in special)
+
+
 def test_backups_and_log_senders_have_drills() -> None:
     text = TOPOLOGY.replace("c: {}}", "c: {}, bak: {}}") + "logs: {nodes: [lb1]}\nbackup: {nodes: [bak]}"
     found = {drill.name: drill for drill in known(text)}
@@ -70,6 +86,20 @@ def test_backups_and_log_senders_have_drills() -> None:
     assert found["backup/main/node-killed"].usual
     absent = {"logs/sender/node-killed", "backup/main/process-killed", "backup/main/two-nodes-killed"}
     assert not absent & set(found)
+
+
+@pytest.mark.parametrize(("login", "expected"), [("", False), (", token: loki_token", True)])
+def test_a_login_can_be_refused_only_if_the_shipper_has_a_secret(login: str, expected: bool) -> None:
+    found = known(f'{TOPOLOGY}logs: {{nodes: [lb1], ship: {{loki: {{loki: "https://10.89.40.1"{login}}}}}}}')
+    names = {drill.fault.name for drill in found if drill.target.name == "logs/shipper"}
+    assert {"process-killed", "destinations-unreachable"} <= names
+    assert ("login-refused" in names, "key-wrong" in names) == (expected, False)
+
+
+def test_path_missing_applies_only_to_file_sets() -> None:
+    files = "backup: {nodes: [bak], files: {site: {nodes: [a, b], paths: [/srv]}}}"
+    found = known(TOPOLOGY.replace("c: {}}", "c: {}, bak: {}}") + files)
+    assert [drill.name for drill in found if drill.fault.name == "path-missing"] == ["backup/site/path-missing"]
 
 
 def test_a_repository_is_damaged_in_its_own_directory() -> None:

@@ -44,3 +44,10 @@ def test_force_needs_a_confirmation_in_the_window_too(monkeypatch: pytest.Monkey
     assert "database/main/node-killed" in caught.value.why
     assert f"and {len(usual) - 3} more drills" in caught.value.why
     confirm(workspace, usual, force=True, yes=True)
+
+
+def test_a_drill_needs_a_confirmation_without_a_window(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("sys.stdin", None)
+    topology = parse(TOPOLOGY.partition("slo:")[0])
+    with pytest.raises(ClusterError, match="nothing was done"):
+        confirm(Workspace(topology, None), shop()[1], force=False, yes=False)  # type: ignore[arg-type]

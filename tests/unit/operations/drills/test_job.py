@@ -9,7 +9,8 @@ from cluster_cli.operations.drills import job
 
 HOST: Any = SimpleNamespace(name="bak")
 DRILL: Any = SimpleNamespace(
-    fault=SimpleNamespace(repeats_job=True, fails_job=True), target=SimpleNamespace(job="backup")
+    fault=SimpleNamespace(repeats_job=True, fails_job=True, logs=lambda _: ()),
+    target=SimpleNamespace(job="backup", unit=""),
 )
 WAITING, RUNNING = "ActiveState=failed\nJob=7", "ActiveState=activating\nJob=7"
 

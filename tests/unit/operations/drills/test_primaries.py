@@ -7,7 +7,7 @@ from typing import Any
 import pytest
 
 from cluster_cli.base.errors import ClusterError
-from cluster_cli.operations.drills import primaries, recoveries
+from cluster_cli.operations.drills import lost_primary, primaries, recoveries
 from cluster_cli.render.load import parse
 from cluster_cli.services.database.replication_node import NodeState
 
@@ -30,7 +30,7 @@ def steps(monkeypatch: pytest.MonkeyPatch, victim: str, **states: NodeState | No
     monkeypatch.setattr(primaries, "node_states", lambda _: states)
     monkeypatch.setattr(primaries, "step", lambda _, *words, **__: found.append(" ".join(words)))
     monkeypatch.setattr(primaries, "follow", lambda _, node, primary: found.append(f"{node} follow {primary}"))
-    drill: Any = SimpleNamespace(name="drill", target=SimpleNamespace(nodes=[victim]))
+    drill: Any = SimpleNamespace(name="", target=SimpleNamespace(nodes=[victim]), fault=SimpleNamespace(nodes=1))
     recoveries.recover_databases(RUN, drill)
     return found
 
@@ -52,3 +52,48 @@ def test_other_databases_are_not_changed(monkeypatch: pytest.MonkeyPatch) -> Non
 def test_an_unsafe_state_is_left_to_an_operator(monkeypatch: pytest.MonkeyPatch) -> None:
     with pytest.raises(ClusterError, match="main needs an operator"):
         steps(monkeypatch, "a", a=RESTARTED, b=replace(AHEAD, sql="No"))
+
+
+@pytest.mark.parametrize(
+    ("old", "others", "expected"),
+    [
+        (RESTARTED, {"b": PRIMARY, "c": replace(REPLICA, follows="b")}, ["rejoin a"]),
+        (RESTARTED, {"b": PRIMARY, "c": REPLICA}, ["redirect ['c'] a b", "rejoin a"]),  # an interrupted failover
+        (replace(REPLICA, follows="b"), {"b": PRIMARY}, []),
+        (NodeState(), {"b": REPLICA}, ["a start"]),  # the failover has stopped it, but promoted no replica
+        (PRIMARY, {"b": REPLICA}, []),
+    ],
+)
+def test_the_old_primary_returns_from_each_stage_of_a_failover(
+    old: NodeState, others: dict[str, NodeState], expected: list[str], monkeypatch: pytest.MonkeyPatch
+) -> None:
+    found: list[str] = []
+    monkeypatch.setattr(primaries, "node_states", lambda _: {"a": old, **others})
+    monkeypatch.setattr(primaries, "step", lambda _, *words, **__: found.append(" ".join(words)))
+    monkeypatch.setattr(primaries, "redirect", lambda _, *words: found.append("redirect {} {} {}".format(*words)))
+    monkeypatch.setattr(primaries, "rejoin_node", lambda _, node: found.append(f"rejoin {node}"))
+    primaries.bring_back(RUN, "a")
+    assert found == expected
+
+
+@pytest.mark.parametrize(
+    ("replica", "expected"),
+    [
+        (replace(REPLICA, lag=0), []),
+        (None, ["does not replicate"]),
+        (replace(REPLICA, lag=0, held=True), ["does not replicate"]),
+        (replace(REPLICA, lag=11), ["too far behind"]),
+    ],
+)
+def test_a_primary_keeps_its_power_unless_the_failover_can_succeed(
+    replica: NodeState | None, expected: list[str]
+) -> None:
+    live: Any = SimpleNamespace(name="main", database=TOPOLOGY.databases["main"])
+    found = lost_primary.obstacles(live, {"a": replace(PRIMARY, clients=1), "b": replica}, "a")
+    assert all(text in reason for text, reason in zip(expected, found, strict=True))
+
+
+def test_a_primary_that_acknowledges_writes_alone_keeps_its_power() -> None:
+    live: Any = SimpleNamespace(name="main", database=TOPOLOGY.databases["main"])
+    states = {"a": replace(PRIMARY, master=False, clients=1), "b": replace(REPLICA, lag=0)}
+    assert "no replica confirms" in next(lost_primary.obstacles(live, states, "a"))

@@ -1,0 +1,44 @@
+"""A drill of logs fails unless each destination has acknowledged all records."""
+
+from types import SimpleNamespace
+from typing import Any
+
+import pytest
+
+from cluster_cli.operations.drills import shipping
+
+RUN: Any = SimpleNamespace(workspace=SimpleNamespace(host=str), emit=lambda _: None)
+BEFORE = {"until": 50, "error": "", "refused": 2, "lost_bytes": 9}
+
+
+def reasons(monkeypatch: pytest.MonkeyPatch, *changes: dict[str, Any] | None) -> list[str]:
+    """Return why a drill fails if the shipper answers once a second, from time 100 on. None is no answer."""
+    answers = iter(
+        (0, {}) if change is None else (now, {"loki": BEFORE | change}) for now, change in enumerate(changes, 100)
+    )
+    monkeypatch.setattr(shipping, "attempts", lambda *_, **__: changes)
+    monkeypatch.setattr(shipping, "report_of", lambda _: next(answers))
+    return list(shipping.unshipped(RUN, "drill", {"log1": {"loki": BEFORE}}))
+
+
+def test_only_the_records_up_to_the_first_answer_are_awaited(monkeypatch: pytest.MonkeyPatch) -> None:
+    assert reasons(monkeypatch, None, {"until": 99}, {"until": 100}, {"until": 101}) == []
+
+
+def test_the_counts_of_a_killed_shipper_may_be_lower_than_before(monkeypatch: pytest.MonkeyPatch) -> None:
+    assert reasons(monkeypatch, {"until": 100, "refused": 1}) == []
+
+
+@pytest.mark.parametrize(
+    ("change", "expected"),
+    [
+        (None, "reports no status"),
+        ({"until": 99, "error": "it is overloaded"}, "not acknowledged all records after 120 s: it is overloaded"),
+        ({"until": 100, "refused": 5}, "loki lacks 3 invalid or rejected records"),
+        ({"until": 100, "lost_bytes": 19}, "10 bytes of logs were deleted"),
+    ],
+)
+def test_missing_records_fail_the_drill(
+    change: dict[str, Any] | None, expected: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    assert [expected in reason for reason in reasons(monkeypatch, change)] == [True]
