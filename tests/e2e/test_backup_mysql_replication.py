@@ -179,7 +179,7 @@ def test_a_replica_that_could_not_follow_is_not_restored(shop: MysqlShop, backup
 
 
 def test_a_drill_replaces_a_lost_primary(lab: Stack) -> None:
-    """With two nodes, writes wait until the old primary has rejoined, usually with a new copy of the data."""
+    """With two nodes, writes wait until the old primary has rejoined."""
     replace_the_primary(lab)
 
 
