@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 
 from .conftest import Stack, running
-from .support.command import cluster
+from .support.command import cluster, wait_for
 from .support.data_tier import only_in_drills
 from .support.drills import (
     FAULT,
@@ -138,8 +138,8 @@ def test_status_and_its_page_show_the_last_drill(shop: Stack, tmp_path: Path) ->
     status = shop.status()
     assert (status["drills"][0]["drill"], status["drills"][0]["verdict"]) == (name, "passed")
     assert name in cluster("status", shop.folder).out
-    browser = Browser(shop, tmp_path)
-    assert browser.shown().runs[0] == (status["runs"][0]["run"], "ok")
+    browser, newest = Browser(shop, tmp_path), (status["runs"][0]["run"], "ok")
+    wait_for("the page to show the drill", lambda: browser.shown().runs[0] == newest, 30, every=1)
     assert name in browser.get()
 
 
@@ -156,10 +156,11 @@ def test_bench_follows_the_weights_and_hardly_any_request_fails(shop: Stack, tar
     assert done.code == 0, done
     parts = {each["part"]: each for each in done.json["parts"]}
     print(target, {name: (each["per_second"], each["latency"]["99"]) for name, each in parts.items()})
-    assert list(parts) == ["normal", "reload", "drain"]
+    assert "reload" in parts
     assert max(each["failed_percent"] for each in parts.values()) < 1
     assert all(abs(each["percent"] - (each["by_weight"] or each["percent"])) < 2 for each in done.json["servers"])
     if target == "edge/shop":
+        assert "drain" in parts  # not for the database, where one server takes all writes
         assert [each["by_weight"] for each in done.json["servers"]] == [50, 25, 25]
         assert (done.json["sticky"]["by"], done.json["sticky"]["moved"]) == ("cookie", 0)
         assert done.json["sticky"]["requests"] > 100

@@ -1,6 +1,6 @@
 """`cluster drill` with the destinations of `logs.ship`, with backups of files, and with etcd.
 
-No other test runs these drills. It takes about eight minutes, so only `make drill` runs it.
+No other test runs these drills. It takes about nine minutes, so only `make drill` runs it.
 """
 
 import base64

@@ -128,9 +128,8 @@ def main(topology: str) -> None:
     """Wait for the end of the drill, and undo what is left. Print what could not be undone."""
     leftovers, workspace = remaining(list(sys.stdin)).values(), Workspace.open(topology)
     databases = [each for each in leftovers if each["what"] == RECOVERY]
-    rows = [
-        each for each in leftovers if each["what"] == "rows" and databases
-    ]  # they need a node that is writable
+    # Test rows can be removed only after the recovery, because that needs a node that takes writes.
+    rows = [each for each in leftovers if each["what"] == "rows"] if databases else []
     undo_all(workspace, [each for each in leftovers if each not in (*databases, *rows)])
     if databases:
         names = " and ".join(each["database"] for each in databases)
