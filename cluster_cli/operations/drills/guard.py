@@ -80,7 +80,7 @@ class Guard:
 
     @contextmanager
     def expecting(self, leftovers: Mapping[str, Leftover]) -> Iterator[None]:
-        """Let the guard undo these changes, by key, if the `with` block raises an error or is killed."""
+        """Let the guard undo these changes if the `with` block raises an error, or if the drill is killed."""
         for key, leftover in leftovers.items():
             self._tell(key, leftover)
         yield

@@ -1,7 +1,7 @@
 """Make the commits of a MySQL group wait for each other (cluster_node/group_replication/stuck_commits.py).
 
 After a member has joined, all commits wait for those that began earlier. In MySQL's bug, one of these never ends.
-The drill has the same effect: one commit waits for a member on which its table is locked, while another one joins.
+The drill has the same effect. It locks a table on one member, so that a commit waits. Then another member joins.
 """
 
 from cluster_cli.databases.live import CLIENTS, Live

@@ -21,7 +21,8 @@ from cluster_node.base.majority import majority_of
 # How long the cluster may take to become healthy again by itself. A real machine that lost power needs minutes to
 # boot.
 LAB_SECONDS, MACHINE_SECONDS = 300.0, 600.0
-RECOVERY, KEY = "recovery", "writes of {}"  # the kind of these leftovers, and their key for the guard
+RECOVERY = "recovery"  # the value of "what" in a leftover that asks the guard to recover a database
+KEY = "writes of {}"  # the key of that leftover, with the name of the database
 DOWN_SECONDS = 5.0  # how long a group must be down, because it also seems down while it elects a primary
 
 
