@@ -11,6 +11,8 @@ from cluster_node.redis.settings import Settings
 # not.
 CERTIFICATE = ("tls-cert-file", "tls-key-file", "tls-ca-cert-file")
 MIN_REPLICAS, TOO_MANY = "min-replicas-to-write", 1000  # site_guard.py stops writes with this value
+# replica_guard.py keeps a replica disconnected with an account named EXCEPT plus the address of the primary.
+ACCOUNT, EXCEPT = "masteruser", "cluster_except_"
 
 
 def wanted(path: str) -> dict[str, str]:
@@ -38,12 +40,18 @@ def apply_settings(settings: Settings) -> None:
     with Connection(settings.login, settings.address, settings.port) as server:
         for name, value in by_name.items():
             current = server.call("CONFIG", "GET", name)[1:]
-            is_fence = settings.site and name == MIN_REPLICAS and current == [str(TOO_MANY)]
-            if current != [value] and not is_fence:
+            if current != [value] and not is_set_by_a_guard(settings, name, "".join(current)):
                 server.call("CONFIG", "SET", name, value)
         server.call("CONFIG", "SET", *(word for name in CERTIFICATE for word in (name, by_name[name])))
         server.call("CONFIG", "REWRITE")
         apply_accounts(server, by_name["aclfile"])
+
+
+def is_set_by_a_guard(settings: Settings, name: str, value: str) -> bool:
+    """Return whether a setting has a value with which a guard stops writes or replication."""
+    if name == ACCOUNT:
+        return value.startswith(EXCEPT)
+    return bool(settings.site) and name == MIN_REPLICAS and value == str(TOO_MANY)
 
 
 def apply_accounts(server: Connection, path: str) -> None:

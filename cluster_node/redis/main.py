@@ -9,6 +9,7 @@
   hand_over               before the server stops, make a replica the primary
   switch_over [PRIMARY]   make the replica at that address the primary; without an address, any suitable replica
   take_over               make this replica the primary, after the primary at the other site was lost
+  guard_replica           disconnect a replica from a silent primary; this runs until it is stopped
   guard_site              keep the writes at one site; this runs until it is stopped
   state                   print the state of the server and of Sentinel
   check_server            fail if the server does not work
@@ -24,7 +25,17 @@ from collections.abc import Callable, Mapping
 from typing import Any
 
 from cluster_node.base.errors import RefusedError
-from cluster_node.redis import create, live_settings, servers, site_guard, site_promotion, start, state, switchover
+from cluster_node.redis import (
+    create,
+    live_settings,
+    replica_guard,
+    servers,
+    site_guard,
+    site_promotion,
+    start,
+    state,
+    switchover,
+)
 from cluster_node.redis.settings import Settings, read_settings
 from cluster_node.redis.tilt import shorten_tilt
 
@@ -45,6 +56,7 @@ STEPS: Mapping[str, Callable[..., Any]] = {
     "hand_over": switchover.hand_over,
     "switch_over": switchover.switch_over,
     "take_over": site_promotion.take_over,
+    "guard_replica": replica_guard.run,
     "guard_site": site_guard.run,
     "state": state.node_state,
     "check_server": state.check_server,

@@ -8,9 +8,6 @@ from cluster_node.redis.sentinels import has_majority, view
 from cluster_node.redis.servers import read, server
 from cluster_node.redis.settings import Settings
 
-# A replica reports a cut link only after a minute. Over a working link, it gets a message every two seconds.
-# With two sites, a link therefore counts as cut after this much silence.
-SILENT_SECONDS = 5
 COUNTERS = {  # maps each metric to its field in INFO
     "clients": "connected_clients",
     "commands_total": "total_commands_processed",
@@ -45,7 +42,7 @@ def server_row(settings: Settings) -> dict[str, Any]:
     return {
         "primary": not state.follows,
         "follows": names(settings).get(state.follows),
-        "linked": state.linked and not (settings.site and (state.silent_seconds or 0) >= SILENT_SECONDS),
+        "linked": state.linked,
         "replicas": state.replicas,
         "offset": state.offset,
         "silent_seconds": state.silent_seconds,

@@ -6,13 +6,14 @@
 import shlex
 import time
 from collections.abc import Callable, Iterator
-from contextlib import suppress
+from contextlib import ExitStack, suppress
 from dataclasses import dataclass
 
 import pytest
 
-from cluster_cli.topology.caches import CLUSTER_ACCOUNT, cache_account
-from cluster_node.redis.connection import AnswerError, Login
+from cluster_cli.topology.addresses import address_texts
+from cluster_cli.topology.caches import CLUSTER_ACCOUNT, SENTINEL_PORT, cache_account
+from cluster_node.redis.connection import AnswerError, Connection, Login
 
 from .conftest import Stack, running
 from .support.alert_receiver import PATIENCE, Receiver, over, provoke, stand
@@ -25,7 +26,7 @@ NETWORK = "10.89.154"
 VIP, PORT = f"{NETWORK}.100", 6379
 NODES = ("c1", "c2", "c3")
 GAP_SECONDS, SWITCHOVER_SECONDS = 6.0, 4.0
-AWAY_SECONDS = 15
+AWAY_SECONDS, FAILOVER_SECONDS, BRIEF_SECONDS = 15, 3, 2.6
 BLOCKED_SECONDS = 3  # Sentinel enters TILT mode if it is blocked for more than two seconds
 BUSY = 1 if DRILL else 2  # factor for time limits, because CI runs other labs at the same time
 TOPOLOGY = f"""
@@ -126,10 +127,20 @@ class Cache:
         with Writers(self.address, PORT, self.login).connect() as connection:
             return connection.call(*words)
 
-    def under(self, what: str, fault: Callable[[Writers], object], replicas: int = 1) -> Writers:
-        """Run a fault while clients write. Add the result to the table, and return it."""
+    def addresses(self) -> dict[str, str]:
+        """Return the address of each node."""
+        return address_texts(self.stack.workspace.topology, "cluster")
+
+    def under(
+        self, what: str, fault: Callable[[Writers], object], replicas: int = 1, *, direct: bool = False
+    ) -> Writers:
+        """Run a fault while clients write. Add the result to the table, and return it.
+
+        With `direct`, the clients also connect to the servers without the load balancer.
+        """
         self.ready()
-        with Writers(self.address, PORT, self.login, replicas) as writers:
+        others = tuple(self.addresses()[node] for node in NODES if direct)
+        with Writers(self.address, PORT, self.login, replicas, others=others) as writers:
             fault(writers)
             writers.go_on()
         self.ready()
@@ -158,6 +169,16 @@ def cache(receiver: Receiver, tmp_path_factory: pytest.TempPathFactory) -> Itera
     with lab as stack:
         yield Cache(stack, login(stack))
         print_table()
+
+
+@pytest.fixture
+def open_ports(cache: Cache) -> Iterator[None]:
+    """Let this machine connect to the servers and Sentinels, like an application on a node of the cluster."""
+    for node in NODES:
+        cache.stack.on(node, f"nft insert rule inet cluster input ip saddr {NETWORK}.1 accept")
+    yield
+    for node in NODES:
+        cache.stack.on(node, "systemctl reload cluster-firewall")
 
 
 def login(stack: Stack) -> Login:
@@ -259,6 +280,30 @@ def cut_off(cache: Cache) -> Callable[[Writers], object]:
     return fault
 
 
+def ending_during_failover(cache: Cache, name: str, delay: float) -> Callable[[Writers], object]:
+    """Inject a drill's fault on the primary. End it `delay` seconds after a Sentinel notices it."""
+
+    def fault(_: Writers) -> None:
+        node = cache.primary()
+        with ExitStack() as stack:
+            sentinels = [
+                stack.enter_context(Connection(cache.login, cache.addresses()[each], SENTINEL_PORT))
+                for each in NODES
+                if each != node
+            ]
+
+            def is_down() -> bool:
+                rows = [each.call("SENTINEL", "MASTER", "sessions") for each in sentinels]
+                return any("s_down" in row[row.index("flags") + 1] for row in rows)
+
+            with injected(cache.stack, f"{DRILLS}/{name}", node):
+                wait_for("a Sentinel to consider the primary down", is_down, 10, every=0.01)
+                time.sleep(delay)
+        time.sleep(FAILOVER_SECONDS)
+
+    return fault
+
+
 def killed_after_blocked_sentinels(cache: Cache) -> Callable[[Writers], object]:
     """Stop all Sentinels for some seconds, as a busy disk does. Then cut the power of the primary."""
 
@@ -320,6 +365,29 @@ def test_a_fault_loses_no_confirmed_write(cache: Cache, name: str, replicas: int
     found = cache.under(name, FAULTS[name](cache), replicas)
     assert found.gap <= GAP_SECONDS
     changes_nothing(cache)
+
+
+@only_in_drills
+@pytest.mark.usefixtures("open_ports")
+@pytest.mark.parametrize("delay", [0, 0.3, 0.6])
+@pytest.mark.parametrize("name", ["process-frozen", "node-cut-off"])
+def test_a_primary_that_returns_during_a_failover_loses_no_write(cache: Cache, name: str, delay: float) -> None:
+    """Until Sentinel has reconfigured the last replica, that replica could confirm the old primary's writes."""
+    found = cache.under(f"{name}, back after {delay} s", ending_during_failover(cache, name, delay), direct=True)
+    assert found.gap <= 2 * GAP_SECONDS  # if the Sentinels' election is a tie, the replicas wait for its end
+
+
+@only_in_drills
+def test_replicas_return_to_a_primary_that_was_briefly_silent(cache: Cache) -> None:
+    """The pause is long enough for the replicas to disconnect, but too short for a failover."""
+    cache.ready()
+    primary, since = cache.primary(), int(time.time())
+    pause = f"pkill -STOP redis-server; sleep {BRIEF_SECONDS}; pkill -CONT redis-server"
+    found = cache.under(f"server frozen for {BRIEF_SECONDS} s", lambda _: cache.stack.on(primary, pause))
+    assert found.gap <= GAP_SECONDS
+    assert cache.primary() == primary
+    for node in set(NODES) - {primary}:
+        assert "reconnecting" in cache.stack.on(node, f"journalctl -u cluster-cache-replica --since @{since}")
 
 
 @only_in_drills

@@ -59,12 +59,10 @@ FORCED = (
     "logs/sender/certificate-expired",
 )
 # Why a forced drill may fail, besides the outage. The only monitoring node is one of the load balancers. A
-# cache keeps only its last snapshot if all its nodes fail, and can lose writes if its network returns during a
-# failover (docs/how-to/caches.md).
+# cache keeps only its last snapshot if all its nodes fail.
 OTHER_REASONS = {
     "load-balancer/edge/two-nodes-killed": ["no alert noticed"],
     "load-balancer/edge/all-nodes-killed": ["no alert noticed"],
-    "database/main/all-links-cut": ["cache sessions: "],
     "database/main/all-nodes-killed": ["cache sessions: "],
 }
 SURVIVED = (  # with --force; `rows-deleted` also shows that backups still work after `all-nodes-killed`

@@ -22,7 +22,7 @@ from cluster_cli.topology.model import Topology
 from cluster_cli.topology.names import virtual_names
 
 SERVER, SENTINEL, REPORTER = "cluster-cache", "cluster-sentinel", "cluster-cache-metrics"
-SITE_GUARD = "cluster-cache-site"
+REPLICA_GUARD, SITE_GUARD = "cluster-cache-replica", "cluster-cache-site"
 
 
 def on_node(cluster: Cluster, node: str) -> Iterator[Role]:
@@ -38,6 +38,7 @@ def redis_on_node(cluster: Cluster, node: str) -> Iterator[Role]:
         runs = {
             SERVER: node in cache.nodes,
             SENTINEL: node in cache.voters,
+            REPLICA_GUARD: node in cache.nodes,
             SITE_GUARD: "redis_site" in found,
             REPORTER: found["redis_metrics_seconds"],
         }
@@ -89,6 +90,6 @@ CACHES = Service(
     precheck=PRECHECK,
     snapshots=snapshots,
     drills=drills,
-    stop_if_removed=(SERVER, SENTINEL, REPORTER, SITE_GUARD, memcached.UNIT, memcached.REPORTER),
+    stop_if_removed=(SERVER, SENTINEL, REPORTER, REPLICA_GUARD, SITE_GUARD, memcached.UNIT, memcached.REPORTER),
     together=True,
 )

@@ -70,7 +70,7 @@ def problems(document: Mapping[str, Any]) -> Iterator[StatusProblem]:
         for node, each in row["nodes"].items():
             if each["state"] == DISCONNECTED and answering.get(node):
                 text = f"{node}: its server of cache {name} is not connected to the primary"
-                yield StatusProblem(text, f"cluster logs -n {node} -s cluster-cache")
+                yield StatusProblem(text, f"cluster logs -n {node} -s cluster-cache -s cluster-cache-replica")
             elif each["state"] == PRIMARY and row["primary"] not in (None, node):
                 text = f"{node}: its server of cache {name} has been replaced, but does not follow the new primary"
                 yield StatusProblem(text, f"cluster logs -n {node} -s cluster-sentinel")

@@ -29,6 +29,16 @@
     timeout: 60 # Sentinels find each other within seconds
   when: __redis_votes
 
+- name: Run the guard that disconnects a replica from a silent primary
+  cluster.core.service_config:
+    service: "{{ __redis_replica_guard }}"
+    restart_config:
+      - "{{ __redis_folder }}/node.json"
+      - "{{ __redis_program }}"
+      - "{{ __redis_units }}/{{ __redis_replica_guard }}.service"
+    reload: false
+  when: __redis_serves
+
 - name: Run the guard that allows writes at only one site
   cluster.core.service_config:
     service: "{{ __redis_site_guard }}"

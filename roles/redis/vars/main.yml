@@ -6,6 +6,7 @@ __redis_packages:
 __redis_server: cluster-cache
 __redis_sentinel: cluster-sentinel
 __redis_reporter: cluster-cache-metrics
+__redis_replica_guard: cluster-cache-replica
 __redis_site_guard: cluster-cache-site
 __redis_units: /etc/systemd/system
 
@@ -20,7 +21,8 @@ __redis_serves: "{{ redis_address in redis_servers | map(attribute='address') }}
 __redis_votes: "{{ redis_address in redis_sentinels | map(attribute='address') }}"
 
 __redis_sentinel_port: 26379
-# After this time without an answer, the Sentinels replace the primary.
+# After this time without an answer, the Sentinels replace the primary. The replicas disconnect from it earlier
+# (cluster_node/redis/replica_guard.py).
 __redis_down_after_ms: 3000
 # If the Sentinels do not agree on a leader, they try again after twice this time.
 __redis_failover_timeout_ms: 5000
@@ -67,7 +69,8 @@ __redis_files: >-
                               'secret': each['secret'] | default(false),
                               'content': lookup('cluster.core.template', each['name'] ~ '.j2')}) -%}
   {%- endfor -%}
-  {%- for name in [__redis_server, __redis_sentinel, __redis_reporter] + ([__redis_site_guard] if redis_site else []) -%}
+  {%- for name in [__redis_server, __redis_sentinel, __redis_reporter, __redis_replica_guard]
+                  + ([__redis_site_guard] if redis_site else []) -%}
   {%-   set _ = found.append({'path': __redis_units ~ '/' ~ name ~ '.service',
                               'content': lookup('cluster.core.template', name ~ '.service.j2')}) -%}
   {%- endfor -%}

@@ -22,6 +22,7 @@ class Writers:
     Attributes:
         replicas: Number of replicas that must confirm a write. With 0, the primary's answer is enough.
         pause: Seconds between two writes of a writer.
+        others: More addresses to try, for clients that use no load balancer.
         acknowledged: Time and number of each acknowledged write.
     """
 
@@ -30,12 +31,13 @@ class Writers:
     login: Login
     replicas: int = 1
     pause: float = PAUSE
+    others: tuple[str, ...] = ()
     acknowledged: list[tuple[float, int]] = field(default_factory=list)
 
     def __enter__(self) -> "Writers":
         cache = {
             "name": "cache",
-            "addresses": [self.address],
+            "addresses": [self.address, *self.others],
             "port": self.port,
             "user": self.login.user,
             "passwords": self.login.passwords,

@@ -48,11 +48,22 @@ def has(part):
 
 has_server, has_sentinel = has("servers"), has("sentinels")
 PING_WITHOUT_TLS = r"""exec 3<>"/dev/tcp/$1/$2" && echo connected && printf 'PING\r\n' >&3 && timeout 2 cat <&3"""
+UNITS = {"cluster-cache": has_server, "cluster-cache-replica": has_server, "cluster-sentinel": has_sentinel}
+
+
+def units_of(node):
+    """Return the units that must run on a node."""
+    return [unit for unit, runs in UNITS.items() if runs(node)]
+
+
+def where_it_runs(unit, command):
+    """Return a function that gives `command` for the nodes with this unit, and an empty command for others."""
+    return lambda node: command if unit in units_of(node) else "true"
+
+
 COLLECT = {
-    "server": lambda node: units.state("cluster-cache") if has_server(node) else "true",
-    "sentinel": lambda node: units.state("cluster-sentinel") if has_sentinel(node) else "true",
-    "server sandbox": lambda node: sandbox.ask("cluster-cache") if has_server(node) else "true",
-    "sentinel sandbox": lambda node: sandbox.ask("cluster-sentinel") if has_sentinel(node) else "true",
+    **{unit: where_it_runs(unit, units.state(unit)) for unit in UNITS},
+    **{f"{unit} sandbox": where_it_runs(unit, sandbox.ask(unit)) for unit in UNITS},
     "client": Program(CLIENT, (KEY,)),
     "majority": "python3 -IB /usr/local/lib/cluster/redis check_sentinel",
     "files": "stat -c '%U:%G %a' /etc/cluster/redis/* | sort -u",
@@ -69,7 +80,7 @@ def answer(outcome):
 
 
 def test_services_run_and_start_at_boot(node, observed):
-    for service in (["server"] if has_server(node) else []) + (["sentinel"] if has_sentinel(node) else []):
+    for service in units_of(node):
         assert observed[service].stdout.split() == ["active", "enabled"], service
 
 
@@ -102,7 +113,7 @@ def test_settings_are_readable_by_the_service_only(node, observed):
 
 
 def test_services_are_sandboxed(node, observed):
-    for service in (["server"] if has_server(node) else []) + (["sentinel"] if has_sentinel(node) else []):
+    for service in units_of(node):
         sandbox.is_limited(observed[f"{service} sandbox"], 2.0)
 
 
