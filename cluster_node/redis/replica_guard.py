@@ -9,10 +9,9 @@ therefore follow a new primary without delay.
 """
 
 import time
-from contextlib import suppress
 
-from cluster_node.base.errors import RefusedError
 from cluster_node.redis.connection import AnswerError, Connection, UnreachableError
+from cluster_node.redis.guard_loop import check_forever
 from cluster_node.redis.live_settings import ACCOUNT, EXCEPT
 from cluster_node.redis.sentinels import is_undisputed
 from cluster_node.redis.servers import read
@@ -32,8 +31,8 @@ class Pings:
     def fail(self, address: str) -> bool:
         """Return whether a server is silent, or answers a ping with an error, as it does when its disk is full.
 
-        A refused connection, certificate or login does not count. Replication may still work in that case, and
-        the replica could not connect again.
+        A refused connection, certificate or login does not count: the existing replication link may still work,
+        and the replica could not open a new one.
         """
         if address != self.address:
             self.close()
@@ -96,12 +95,4 @@ def stays_primary(settings: Settings, primary: str, pings: Pings) -> bool:
 def run(settings: Settings) -> None:
     """Check the server in an endless loop."""
     pings = Pings(settings)
-    while True:
-        with (
-            suppress(OSError, RefusedError),
-            Connection(settings.login, settings.address, settings.port) as server,
-        ):
-            while True:
-                check(settings, server, pings)
-                time.sleep(PERIOD)
-        time.sleep(PERIOD)
+    check_forever(settings, lambda server: check(settings, server, pings), PERIOD)

@@ -9,12 +9,11 @@ import math
 import os
 import shutil
 import time
-from contextlib import suppress
 from pathlib import Path
 
-from cluster_node.base.errors import RefusedError
 from cluster_node.base.site_permit import clock
 from cluster_node.redis.connection import Connection
+from cluster_node.redis.guard_loop import check_forever
 from cluster_node.redis.live_settings import MIN_REPLICAS, TOO_MANY, wanted
 from cluster_node.redis.saving import save
 from cluster_node.redis.sentinels import is_confirmed
@@ -95,13 +94,4 @@ def keep_data(settings: Settings) -> str:
 
 def run(settings: Settings) -> None:
     """Check the server in an endless loop."""
-    guard = Guard(settings)
-    while True:
-        with (
-            suppress(OSError, RefusedError),
-            Connection(settings.login, settings.address, settings.port) as server,
-        ):
-            while True:
-                guard.check(server)
-                time.sleep(PERIOD)
-        time.sleep(PERIOD)
+    check_forever(settings, Guard(settings).check, PERIOD)

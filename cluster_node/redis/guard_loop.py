@@ -1,0 +1,22 @@
+"""The loop in which a guard checks this node's server."""
+
+import time
+from collections.abc import Callable
+from contextlib import suppress
+
+from cluster_node.base.errors import RefusedError
+from cluster_node.redis.connection import Connection
+from cluster_node.redis.settings import Settings
+
+
+def check_forever(settings: Settings, check: Callable[[Connection], None], period: float) -> None:
+    """Call `check` with a connection to the server every `period` seconds. Reconnect after errors."""
+    while True:
+        with (
+            suppress(OSError, RefusedError),
+            Connection(settings.login, settings.address, settings.port) as server,
+        ):
+            while True:
+                check(server)
+                time.sleep(period)
+        time.sleep(period)
