@@ -47,8 +47,8 @@ class Backend(Model):
     one_at_a_time: bool = Field(
         default=False,
         description="Whether all connections go to one server as long as it is up, for services with a single "
-        "writer. That server keeps the connections when a failed server comes back. Only with engine `haproxy`, "
-        "in mode `tcp`.",
+        "writer. That server keeps the connections when a failed server comes back. `balance` has no effect. "
+        "Only with engine `haproxy`, in mode `tcp`.",
     )
     sticky: Literal["none", "cookie", "source"] = Field(
         default="none",

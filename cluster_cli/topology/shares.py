@@ -1,12 +1,22 @@
 """The section `shares` of the topology."""
 
-from typing import Annotated
+from typing import Annotated, Literal
 
 from pydantic import Field, PlainSerializer
 
 from cluster_cli.topology.base import Model, NodeList
 from cluster_cli.topology.databases import SecondSite
-from cluster_cli.topology.fields import SECOND, AnySubnet, Name, NodeName, Span, TextFormat, duration_text
+from cluster_cli.topology.fields import (
+    HOST,
+    SECOND,
+    AnySubnet,
+    Name,
+    NodeName,
+    SecretName,
+    Span,
+    TextFormat,
+    duration_text,
+)
 
 FOLDER = "/var/lib/cluster-shares"  # directory in which a node keeps its copies (GlusterFS bricks) of shares
 MANAGEMENT_PORT, NFS_PORT = 24007, 2049  # registered for GlusterFS and NFS
@@ -22,6 +32,13 @@ MountPath = Annotated[
     ),
     Field(json_schema_extra={"examples": ["/srv/uploads"]}),
 ]
+Principal = Annotated[
+    str,
+    TextFormat(
+        f"nfs/{HOST}@{HOST}", "the principal of an NFS server", "such as nfs/files.example.org@EXAMPLE.ORG"
+    ),
+    Field(json_schema_extra={"examples": ["nfs/files.example.org@EXAMPLE.ORG"]}),
+]
 Pause = Annotated[int, Span("1s", "1d"), PlainSerializer(duration_text)]
 
 
@@ -34,6 +51,31 @@ class Mount(Model):
     nodes: NodeList = Field(description="Nodes that mount the share.")
 
 
+class Kerberos(Model):
+    """Requires a ticket of your Kerberos realm from NFS clients."""
+
+    principal: Principal = Field(
+        description="Principal of the NFS servers. Clients mount its host name, which must resolve to the "
+        "virtual IP."
+    )
+    keytab: SecretName = Field(description="Name of the secret with the principal's keytab file, in base64.")
+    security: Literal["krb5p", "krb5i", "krb5"] = Field(
+        default="krb5p",
+        description="Weakest protection that clients may use. `krb5p` encrypts the traffic, `krb5i` signs it, and "
+        "`krb5` only identifies the user.",
+    )
+
+    @property
+    def host(self) -> str:
+        """Return the host name in the principal."""
+        return self.principal.removeprefix("nfs/").partition("@")[0]
+
+    @property
+    def realm(self) -> str:
+        """Return the realm of the principal."""
+        return self.principal.partition("@")[2]
+
+
 class Nfs(Model):
     """Access for clients outside the cluster, with NFS version 4."""
 
@@ -42,6 +84,9 @@ class Nfs(Model):
     )
     networks: Annotated[tuple[AnySubnet, ...], Field(min_length=1)] = Field(
         description="Networks from which NFS clients may mount the share."
+    )
+    kerberos: Kerberos | None = Field(
+        default=None, description="Default: none, so the server trusts the user IDs that clients send."
     )
 
 
@@ -77,6 +122,11 @@ class Share(Model):
     def members(self) -> tuple[str, ...]:
         """Return the nodes that vote: those with a copy, and the arbiter last."""
         return (*self.nodes, self.arbiter) if self.arbiter else self.nodes
+
+    @property
+    def kerberos(self) -> Kerberos | None:
+        """Return the Kerberos settings for NFS clients."""
+        return self.nfs.kerberos if self.nfs else None
 
     @property
     def mounting_nodes(self) -> tuple[str, ...]:

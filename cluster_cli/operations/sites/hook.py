@@ -7,7 +7,7 @@ from cluster_cli.base.errors import ClusterError
 from cluster_cli.databases.live import Live, LiveShare
 from cluster_cli.operations.sites.nodes import LiveSite, pair
 from cluster_cli.services.database.status import client_addresses
-from cluster_cli.services.shares.status import nfs_address
+from cluster_cli.services.shares.status import nfs_virtual_ip
 from cluster_cli.topology.databases import DATABASE_PORT
 from cluster_cli.topology.files import resolve_path
 
@@ -40,11 +40,10 @@ def run_hook(live: LiveSite) -> None:
 
 def share_variables(live: LiveShare) -> dict[str, str]:
     """Return the environment variables for a share. The address is that of NFS, and is empty without it."""
-    address = nfs_address(live.workspace.topology, live.name, live.share) or ""
     return {
         "CLUSTER_SHARE": pair(live).first,
         "CLUSTER_ACTIVE": live.name,
-        "CLUSTER_ADDRESS": address.rpartition(":")[0],
+        "CLUSTER_ADDRESS": nfs_virtual_ip(live.workspace.topology, live.share),
     }
 
 

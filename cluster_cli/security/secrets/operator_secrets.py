@@ -8,8 +8,9 @@ from typing import TYPE_CHECKING
 
 from cluster_cli.render.load import topology_error
 from cluster_cli.render.workspace import Workspace
+from cluster_cli.security.secrets.keytab import principals
 from cluster_cli.topology.model import Topology
-from cluster_cli.topology.problems import Problem
+from cluster_cli.topology.problems import FieldPath, Problem
 from cluster_cli.topology.references import secret_references
 
 if TYPE_CHECKING:  # the module is slow to import, and most topologies name no secret
@@ -52,3 +53,18 @@ def secret_problems(topology: Topology, entries: Mapping[str, Secret], edit: str
         elif path[-1] in ACCESS and not ACCESS_KEY.fullmatch(value):
             what = f"the secret {name} is not an access key: it has a space, a quote, or one of # ; % ` \\"
             yield Problem(path, what, f"{edit}: enter it as the store issued it, on one line")
+        elif path[-2:] == ("kerberos", "keytab"):
+            yield from keytab_problems(topology, path, value, edit)
+
+
+def keytab_problems(topology: Topology, path: FieldPath, value: str, edit: str) -> Iterator[Problem]:
+    """Yield a problem if the secret of a share is not a keytab with a key of its principal."""
+    kerberos = topology.shares[str(path[1])].kerberos
+    assert kerberos is not None
+    found = principals(value)
+    if not found:
+        what = f"the secret {kerberos.keytab} is not a keytab file in base64"
+        yield Problem(path, what, f"{edit}: enter the whole output of `base64 -w0 FILE`")
+    elif kerberos.principal not in found:
+        what = f"the keytab {kerberos.keytab} has no key of {kerberos.principal}, only of {', '.join(found)}"
+        yield Problem(path, what, f"correct `principal`, or enter the right keytab: {edit}")

@@ -2,12 +2,14 @@
 
 from collections import Counter
 from collections.abc import Iterator
+from itertools import combinations
 from pathlib import PurePosixPath
 
 from cluster_cli.services.shares.variables import mounts
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.problems import FieldPath, Problem
-from cluster_cli.topology.shares import FOLDER, MAX_SHARES, Share
+from cluster_cli.topology.shares import FOLDER, MAX_SHARES, Nfs, Share
+from cluster_cli.topology.site_pairs import share_pairs
 
 COPIES = 3  # number of copies of a share, including the arbiter
 SYSTEM = ("bin", "boot", "dev", "etc", "lib", "lib32", "lib64", "proc", "root", "run", "sbin", "sys", "tmp", "usr")
@@ -97,14 +99,58 @@ def load_balancers_lead_to_one_server(topology: Topology) -> Iterator[Problem]:
         if balancer and balancer.engine == "haproxy" and len(balancer.virtual_ips) != 1:
             what = f"{through} has {len(balancer.virtual_ips) or 'no'} virtual IPs, and NFS needs one"
             yield Problem(at, what, "use another load balancer")
-        elif known.nfs and (set(known.nodes), known.nfs) != (set(share.nodes), share.nfs):
+        elif known.nfs and (set(known.nodes), known.nfs.networks) != (set(share.nodes), share.nfs.networks):
             what = f"{through} also serves share {other}, which has other nodes or networks"
             yield Problem(at, what, "use the same nodes and networks, or another load balancer")
+
+
+def with_common_server(topology: Topology) -> Iterator[tuple[str, Nfs, Nfs, str]]:
+    """Yield the pairs of shares that one node serves with NFS. A node has one NFS server for all its shares.
+
+    Each row has the name and settings of a share, the settings of an earlier one, and the start of a message.
+    """
+    served = [(name, share.nodes, share.nfs) for name, share in topology.shares.items() if share.nfs]
+    for (other, its_nodes, its_nfs), (name, nodes, nfs) in combinations(served, 2):
+        if common := [node for node in nodes if node in its_nodes]:
+            yield name, nfs, its_nfs, f"{common[0]} also serves share {other}"
+
+
+def servers_have_one_group_of_clients(topology: Topology) -> Iterator[Problem]:
+    """Report shares that clients of another load balancer could mount, because they reach the same server."""
+    reasons = {
+        name: f"{also}, so the clients of each share could mount the other one"
+        for name, nfs, other, also in with_common_server(topology)
+        if nfs.through != other.through and set(nfs.networks) != set(other.networks)
+    }
+    for name, what in reasons.items():
+        yield Problem(("shares", name, "nfs", "networks"), what, "use the same networks, or other nodes")
+
+
+def servers_have_one_keytab(topology: Topology) -> Iterator[Problem]:
+    """Report shares with another keytab or realm than a share of the same server."""
+    for name, nfs, other, also in with_common_server(topology):
+        ours, its = nfs.kerberos, other.kerberos
+        if ours and its and (ours.keytab, ours.realm) != (its.keytab, its.realm):
+            what = f"{also}, which has another keytab or realm"
+            yield Problem(("shares", name, "nfs", "kerberos"), what, "use the same ones, or other nodes")
+
+
+def both_sites_need_tickets(topology: Topology) -> Iterator[Problem]:
+    """Report shares without Kerberos whose other site has it, because both sites serve the same files."""
+    for pair in share_pairs(topology).values():
+        for name in pair.sites:
+            share, other = topology.shares[name], pair.other(name)
+            if share.nfs and not share.kerberos and topology.shares[other].kerberos:
+                what = f"clients could read the files of {other} here without a Kerberos ticket"
+                yield Problem(("shares", name, "nfs"), what, "add `kerberos`")
 
 
 RULES = (
     shares_have_clients,
     load_balancers_lead_to_one_server,
+    servers_have_one_group_of_clients,
+    servers_have_one_keytab,
+    both_sites_need_tickets,
     copies_form_a_majority,
     mount_points_hide_no_system_files,
     mount_points_are_separate,

@@ -56,8 +56,14 @@ def described(
 
 def nfs_address(topology: Topology, name: str, share: Share) -> str | None:
     """Return what clients outside the cluster mount, in the format "ADDRESS:PATH"; None without NFS."""
+    host = share.kerberos.host if share.kerberos else nfs_virtual_ip(topology, share)  # tickets need the name
+    return f"{host}:/{name}" if host else None
+
+
+def nfs_virtual_ip(topology: Topology, share: Share) -> str:
+    """Return the virtual IP for the NFS clients of a share; empty without NFS."""
     balancer = topology.load_balancers.get(share.nfs.through) if share.nfs else None
-    return f"{balancer.virtual_ips[0].address}:/{name}" if balancer and balancer.virtual_ips else None
+    return str(balancer.virtual_ips[0].address) if balancer and balancer.virtual_ips else ""
 
 
 def problems(_: Topology, document: Mapping[str, Any]) -> Iterator[StatusProblem]:

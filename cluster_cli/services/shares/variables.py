@@ -98,4 +98,21 @@ def nfs_ganesha_vars(topology: Topology, node: str) -> dict[str, Any]:
     served = [name for name, share in topology.shares.items() if share.nfs and node in share.nodes]
     if not served:
         return {}
-    return {"nfs_ganesha_address": address_texts(topology, "cluster")[node], "nfs_ganesha_shares": served}
+    return {
+        "nfs_ganesha_address": address_texts(topology, "cluster")[node],
+        "nfs_ganesha_shares": served,
+        **kerberos_vars(topology, served),
+    }
+
+
+def kerberos_vars(topology: Topology, served: Iterable[str]) -> dict[str, Any]:
+    """Return the Kerberos variables of a server with these shares. All of them have the same keytab."""
+    protected = {name: kerberos for name in served if (kerberos := topology.shares[name].kerberos)}
+    if not protected:
+        return {}
+    first = next(iter(protected.values()))
+    return {
+        "nfs_ganesha_security": {name: kerberos.security for name, kerberos in protected.items()},
+        "nfs_ganesha_realm": first.realm,
+        "nfs_ganesha_keytab_secret": first.keytab,
+    }

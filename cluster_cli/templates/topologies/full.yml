@@ -241,6 +241,7 @@ shares: # files that several nodes read and write
     # arbiter: web1 # a third node that stores only the names of the files
     mount: {path: /srv/uploads, nodes: [web1, web2]} # an empty or new directory
     # nfs: {through: files, networks: [192.0.2.0/24]} # for outside clients; `through` needs exactly one virtual IP
+    # To require tickets, add to `nfs`: kerberos: {principal: nfs/files.example.org@EXAMPLE.ORG, keytab: nfs_keytab}
 
 coordination: # small stores for locks, leader elections and configuration
   locks:

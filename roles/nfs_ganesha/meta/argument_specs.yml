@@ -10,3 +10,12 @@ argument_specs:
         type: list
         elements: str
         description: Names of the shares that clients can mount.
+      nfs_ganesha_security:
+        type: dict
+        description: The shares that need a Kerberos ticket, each with its weakest protection (krb5, krb5i or krb5p).
+      nfs_ganesha_realm:
+        type: str
+        description: Kerberos realm. Its users get the rights of the node's accounts with the same names.
+      nfs_ganesha_keytab_secret:
+        type: str
+        description: Name of the secret with the server's keytab file, in base64.

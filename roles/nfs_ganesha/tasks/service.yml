@@ -2,7 +2,8 @@
 - name: Run the NFS server
   cluster.core.service_config:
     service: "{{ __nfs_ganesha_unit }}"
-    restart_config: ["{{ __nfs_ganesha_config }}", "{{ __nfs_ganesha_folder }}/{{ __nfs_ganesha_unit }}.service"]
+    restart_config: "{{ __nfs_ganesha_read_at_start }}"
+    helpers: ["{{ __nfs_ganesha_keytab }}", "{{ __nfs_ganesha_idmap }}"] # also after their removal
     reload: false
     healthy: timeout 1 bash -c '</dev/tcp/{{ nfs_ganesha_address }}/2049'
     # The server that clients use is restarted last.

@@ -1,4 +1,4 @@
-# Two shares: three copies, also for clients outside the cluster, and two with an arbiter that also mounts it.
+# Shares with three copies, also for clients outside the cluster, and with an arbiter that also mounts it.
 name: shop
 network: {subnet: 10.0.0.0/24}
 nodes:
@@ -18,3 +18,9 @@ shares:
     nodes: [fs1, fs2]
     arbiter: web1
     mount: {path: /var/mail/shop-1, nodes: [web1]}
+  homes: # only for clients with a Kerberos ticket
+    nodes: [fs1, fs2, fs3]
+    nfs:
+      through: files
+      networks: [192.0.2.0/24]
+      kerberos: {principal: nfs/files.example.org@EXAMPLE.ORG, keytab: nfs_keytab, security: krb5i}

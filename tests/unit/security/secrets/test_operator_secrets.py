@@ -1,5 +1,6 @@
 """Secrets that only the operator can provide are requested before any change."""
 
+import base64
 import os
 import subprocess
 import sys
@@ -126,3 +127,43 @@ def test_the_suggested_command_edits_the_secrets(tmp_path: Path, monkeypatch: py
     program, *words = secrets.edit.split()
     subprocess.run([CLUSTER.with_name(program), *words], check=True)
     assert {name: each.value for name, each in secrets.entries().items()} == {"pager_token": "typed", "word": "w"}
+
+
+SHARE = """
+name: shop
+provider: podman
+network: {subnet: 10.0.0.0/24}
+nodes: {a: {}, b: {}, c: {}}
+load_balancers: {files: {nodes: [a, b], virtual_ips: [{address: 10.0.0.100}]}}
+shares:
+  homes:
+    nodes: [a, b, c]
+    nfs: {through: files, networks: [192.0.2.0/24], kerberos: {principal: nfs/files@SHOP.TEST, keytab: key}}
+"""
+
+
+def entry(principal: str) -> bytes:
+    """Return an entry of a keytab, with zeros in place of the key."""
+    names, realm = principal.split("@")
+    texts = b"".join(len(text).to_bytes(2) + text.encode() for text in (realm, *names.split("/")))
+    body = (names.count("/") + 1).to_bytes(2) + texts + bytes(45)
+    return len(body).to_bytes(4) + body
+
+
+def keytab_errors(content: bytes) -> list[str]:
+    secret = Secret(value=base64.encodebytes(content).decode())  # with line breaks
+    return [each.message for each in secret_problems(parse(SHARE), {"key": secret}, "edit")]
+
+
+def test_a_keytab_needs_a_key_of_the_principal() -> None:
+    ours, other, deleted = entry("nfs/files@SHOP.TEST"), entry("alice@SHOP.TEST"), b"\xff\xff\xff\xfd..."
+    assert keytab_errors(b"\5\2" + other + deleted + ours + ours) == []
+    assert keytab_errors(b"\5\2" + other + other) == [
+        "the keytab key has no key of nfs/files@SHOP.TEST, only of alice@SHOP.TEST"
+    ]
+
+
+def test_an_incomplete_keytab_is_refused() -> None:
+    whole = b"\5\2" + entry("nfs/files@SHOP.TEST")
+    for size in range(1, len(whole)):
+        assert keytab_errors(whole[:size]) == ["the secret key is not a keytab file in base64"]
