@@ -19,6 +19,7 @@ from cluster_cli.topology.site_pairs import first_site, writer_candidates
 
 # While this file exists and is recent, the node's health check for writes fails (see roles/doorbell).
 LEAVING = "/run/cluster-leaving"
+REPEATS = 3
 KEY = 1  # the key of the stick table's only entry (roles/haproxy has `stick on int(1)`)
 
 
@@ -88,9 +89,13 @@ def send_writes(live: Live, to: str, before: str | None = None) -> None:
     if before:
         move.append(f"shutdown sessions server {backend}/{before}")
     live.ask_balancers(*health, *move)
-    live.ask_balancers(*move)  # again: another load balancer may have synchronised the old entry meanwhile
     if before:
         close_old_connections(live.balancers(), backend, before)
-    if live.balancers() and (after := writer(live)) != to:
+    after = writer(live)
+    for _ in range(REPEATS):  # a client or another load balancer may have changed the entry meanwhile
+        if after != to:
+            live.ask_balancers(*move)
+            after = writer(live)
+    if live.balancers() and after != to:
         why = f"the load balancers send writes to {after or 'different nodes'}"
         raise ClusterError("the writes were not moved", why=why, hint="see: cluster status")

@@ -54,6 +54,14 @@ WITH_NODES = (
         "test_the_virtual_ip_leaves_a_stopped_balancer",
     ),
     Defect(
+        "All writes go to one node, also after a failover.",
+        "roles/haproxy/templates/haproxy.cfg.j2",
+        "size 2 nopurge",
+        "size 1 nopurge",
+        "e2e databases",
+        "test_killing_the_writers_node_loses_nothing",
+    ),
+    Defect(
         "The first failure stops a change of redundant nodes.",
         f"{PLUGINS}/action/service_config.py",
         'if failed := messages.senders("failed"):\n                self._call(',

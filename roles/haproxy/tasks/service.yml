@@ -12,5 +12,5 @@
     # next start, so the check also runs chmod.
     healthy: "{{ __haproxy_healthy }} && { chmod -f o= /run/haproxy-master.sock || true; }"
     parts: "{{ __haproxy_server_states }}"
-    helpers: ["{{ __haproxy_wait_script }}"]
+    helpers: ["{{ __haproxy_wait_script }}", "{{ __haproxy_close_script }}"]
     in_use: "{{ __haproxy_in_use }}"

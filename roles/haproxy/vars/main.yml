@@ -4,13 +4,16 @@ __haproxy_packages: [ca-certificates, haproxy, socat]
 __haproxy_config: "{{ lookup('cluster.core.template', 'haproxy.cfg.j2') }}"
 
 # Identifies this configuration. The running process returns it at /healthz, so the role notices a failed reload.
-__haproxy_mark: "{{ (__haproxy_config ~ __haproxy_wait_script_text) | hash('sha256') | truncate(12, true, '') }}"
+__haproxy_mark: "{{ (__haproxy_config ~ __haproxy_scripts.values() | join) | hash('sha256') | truncate(12, true, '') }}"
 
-# In backends with one_at_a_time, this script delays new connections while no server is up.
-__haproxy_needs_wait_script: "{{ haproxy_backends | selectattr('one_at_a_time', 'defined') | list | length > 0 }}"
+# The backends with one_at_a_time, and the texts of the scripts that they need, by path.
+__haproxy_single_backends: "{{ haproxy_backends | selectattr('one_at_a_time', 'defined') | map(attribute='name') | list }}"
 __haproxy_wait_script: /etc/haproxy/wait_for_server.lua
-__haproxy_wait_script_text: >-
-  {{ lookup('cluster.core.template', 'wait_for_server.lua.j2') if __haproxy_needs_wait_script else '' }}
+__haproxy_close_script: /etc/haproxy/close_other_sessions.lua
+__haproxy_scripts: >-
+  {{ {__haproxy_wait_script: lookup('cluster.core.template', 'wait_for_server.lua.j2'),
+      __haproxy_close_script: lookup('cluster.core.template', 'close_other_sessions.lua.j2')}
+     if __haproxy_single_backends else {} }}
 __haproxy_wait_seconds: 5
 
 # Whether clients can have IPv6 addresses: a frontend listens on one, or accepts the PROXY protocol.
@@ -37,9 +40,9 @@ __haproxy_system_authorities: /etc/ssl/certs/ca-certificates.crt
 # The files to which haproxy.cfg refers.
 __haproxy_helper_files: >-
   {%- set files = [] -%}
-  {%- if __haproxy_needs_wait_script -%}
-  {%-   set _ = files.append({'path': __haproxy_wait_script, 'content': __haproxy_wait_script_text}) -%}
-  {%- endif -%}
+  {%- for path, text in __haproxy_scripts.items() -%}
+  {%-   set _ = files.append({'path': path, 'content': text}) -%}
+  {%- endfor -%}
   {%- for backend in haproxy_backends if backend['error_page'] is defined -%}
   {%-   set _ = files.append({'path': __haproxy_pages ~ '/' ~ backend['name'] ~ '.html',
                               'content': lookup('ansible.builtin.file', backend['error_page'], rstrip=false)}) -%}

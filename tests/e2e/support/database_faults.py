@@ -88,9 +88,11 @@ def node_killed(database: Database, back: list[float]) -> Fault:
         writer = database.writer()
         database.stack.lab.kill(writer)
         goes_on(database, ledger)
-        assert database.writer() != writer
+        [successor] = {database.writer() for _ in database.nodes}  # all connections go to one node
+        assert successor != writer
         database.stack.lab.start(writer)
         back.append(comes_back(database, writer))
+        assert database.writer() == successor
 
     return fault
 
