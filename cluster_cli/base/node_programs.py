@@ -1,6 +1,7 @@
 """Programs of the package `cluster_node`, in the form in which roles install them on nodes."""
 
 import ast
+import re
 from collections.abc import Iterator
 from functools import cache
 from pathlib import Path
@@ -10,6 +11,8 @@ from cluster_cli.base.errors import ClusterError
 from cluster_cli.base.paths import shipped
 
 PACKAGE = "cluster_node"
+# Statements that import from the package. Parsing only these is much faster than parsing whole files.
+IMPORT = re.compile(rf"^ *((?:from|import) {PACKAGE}\b[^(\n]*(?:\([^)]*\))?)", re.MULTILINE)
 VALIDATE = "python3 -m py_compile %s"
 CALL = '\n\nif __name__ == "__main__":\n    raise SystemExit(main())\n'
 # The program writes no bytecode, because `cluster up` would mistake new files for manual changes. The Ansible
@@ -83,7 +86,8 @@ def modules(program: str) -> tuple[str, ...]:
 
 def imports(path: Path) -> Iterator[str]:
     """Yield the modules of `cluster_node` that a file imports."""
-    for node in ast.walk(ast.parse(path.read_text(encoding="utf-8"), str(path))):
+    statements = IMPORT.findall(path.read_text(encoding="utf-8"))
+    for node in ast.parse("\n".join(statements), str(path)).body:
         if isinstance(node, ast.Import):
             yield from (alias.name for alias in node.names if alias.name.startswith(f"{PACKAGE}."))
         elif isinstance(node, ast.ImportFrom) and f"{node.module}.".startswith(f"{PACKAGE}."):

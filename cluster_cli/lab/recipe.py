@@ -65,6 +65,7 @@ DPKG_OPTIONS = (
 #   a shutdown.
 # - Most systemd generators are masked: a container has no disk or TPM to detect, and they run at every reload of
 #   systemd, which package installations trigger.
+# - The scripts for the message of the day are removed, because they run at every SSH login.
 # - apt's cache is generated here once, not on every node.
 # - wait-online is masked because it can delay the boot by two minutes, and path units are masked because each
 #   uses one of the host's 128 inotify instances.
@@ -119,6 +120,7 @@ systemctl disable haproxy.service keepalived.service nginx.service
 mkdir -p /etc/systemd/journald.conf.d
 printf '[Journal]\nStorage=persistent\nSystemMaxUse=32M\n' > /etc/systemd/journald.conf.d/node.conf
 mkdir -p /var/log/journal
+rm -f /etc/update-motd.d/*
 passwd --quiet --lock root
 touch /etc/default/locale
 rm -f /var/lib/dbus/machine-id

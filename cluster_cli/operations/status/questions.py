@@ -1,5 +1,7 @@
 """The shell commands for the status of each node."""
 
+from collections.abc import Sequence
+
 from cluster_cli.contract.host import Host
 from cluster_cli.nodes.lock.current_run import QUESTION as AT_WORK
 from cluster_cli.services import SERVICES
@@ -9,7 +11,6 @@ SYSTEM = (
     "cut -d' ' -f1 /proc/loadavg; cut -d' ' -f1 /proc/uptime; df --output=pcent / | tail -1; "
     "if [ -e /run/reboot-required ]; then echo reboot; fi"
 )
-ACTIVE = "systemctl is-active {}"
 FILTERS = "if nft list chain inet cluster input >/dev/null; then systemctl is-active {}; else echo flushed; fi"
 # With a full disk or an expired certificate, a log receiver's unit stays active although rsyslog does not run.
 RECEIVES = (
@@ -26,8 +27,7 @@ def questions(topology: Topology, host: Host) -> dict[str, str]:
     """Return the commands for one node, by name."""
     commands = {
         "system": SYSTEM,
-        "units": "; ".join(f"echo {unit} $({STATES.get(unit, ACTIVE).format(unit)})" for unit in host.units)
-        or "true",
+        "units": unit_states(host.units),
         "failed": "systemctl list-units --failed --no-legend --plain | cut -d' ' -f1",
         "at_work": AT_WORK,
     }
@@ -35,3 +35,12 @@ def questions(topology: Topology, host: Host) -> dict[str, str]:
         for part in service.status:
             commands |= part.questions(topology, host)
     return commands
+
+
+def unit_states(units: Sequence[str]) -> str:
+    """Return a command that prints each unit with its state. One call of systemctl asks for all ordinary units."""
+    ordinary = [unit for unit in units if unit not in STATES]
+    first = f"set -- $(systemctl is-active {' '.join(ordinary)})" if ordinary else "true"
+    states = {unit: f"${{{number}}}" for number, unit in enumerate(ordinary, 1)}
+    states |= {unit: f"$({STATES[unit].format(unit)})" for unit in units if unit in STATES}
+    return "; ".join([first, *(f"echo {unit} {states[unit]}" for unit in units)])
