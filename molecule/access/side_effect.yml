@@ -1,6 +1,6 @@
 ---
 - name: Break operator access by hand, then try invalid variables
-  hosts: access
+  hosts: access[0:1] # more nodes would add no case
   gather_facts: true
   become: true
   vars_files: [../shared/vars/drift.yml]

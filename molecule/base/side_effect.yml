@@ -1,6 +1,6 @@
 ---
 - name: Break a node by hand, then try invalid variables
-  hosts: base
+  hosts: base[0] # the role treats all nodes alike
   gather_facts: true
   become: true
   vars_files: [../shared/vars/drift.yml]

@@ -1,6 +1,6 @@
 ---
 - name: Undo the hardening by hand and set wrong variables
-  hosts: hardening
+  hosts: hardening[0] # the role treats all nodes alike
   gather_facts: true
   become: true
   vars_files: [../shared/vars/drift.yml]

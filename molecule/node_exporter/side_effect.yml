@@ -1,6 +1,6 @@
 ---
 - name: Break the metrics by hand
-  hosts: node_exporter
+  hosts: node_exporter[0] # the role treats all nodes alike
   gather_facts: true
   become: true
   vars_files: [../shared/vars/drift.yml]

@@ -12,6 +12,7 @@ verifier:
     - ../logs/test_logs.py
     - ../memcached/test_memcached.py
     - ../etcd/test_etcd.py
+    - ../zookeeper/test_zookeeper.py
     - ../glusterfs/test_glusterfs.py
     - ../share_mounts/test_share_mounts.py
     - ../nfs_ganesha/test_nfs_ganesha.py

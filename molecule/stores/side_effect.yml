@@ -11,6 +11,10 @@
   ansible.builtin.import_playbook: ../etcd/side_effect.yml
   vars: {role_tested: etcd}
 
+- name: Test the role zookeeper
+  ansible.builtin.import_playbook: ../zookeeper/side_effect.yml
+  vars: {role_tested: zookeeper}
+
 - name: Test the role glusterfs, and those that use its shares
   ansible.builtin.import_playbook: ../glusterfs/side_effect.yml
   vars: {role_tested: glusterfs}

@@ -23,6 +23,12 @@ coordination:
     accounts:
       shop: {prefixes: [/shop/, /service/]}
       report: {prefixes: [/shop/], rights: read}
+  flags:
+    engine: zookeeper
+    nodes: [n1, n2, n3]
+    memory: 256m
+    accounts:
+      shop: {prefixes: [/shop/, /service/flags/]}
 
 load_balancers:
   files: {nodes: [n1, n2], virtual_ips: [{address: 10.89.184.100}]}

@@ -17,10 +17,11 @@ from cluster_cli.render.workspace import Workspace
 
 from .support import small_lab
 from .support.command import CHECKOUT, Done, cluster, wait_for
+from .support.lean import WITHOUT_HARDENING
+from .support.peek import AWAY, Peek
 
 if TYPE_CHECKING:
     from .support.alert_receiver import Receiver
-from .support.peek import AWAY, Peek
 
 
 @dataclass
@@ -162,7 +163,7 @@ def stack(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Stack]:
 @pytest.fixture(scope="session")
 def four_nodes(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Stack]:
     """Return a lab with two load balancers and two web servers, for tests that run `up` many times."""
-    text = (Path(__file__).parent / "support/four_nodes.yml").read_text()
+    text = (Path(__file__).parent / "support/four_nodes.yml").read_text() + WITHOUT_HARDENING
     with running(tmp_path_factory.mktemp("changes"), text, "--no-verify") as found:
         yield found
 

@@ -183,7 +183,7 @@ def test_a_damaged_revocation_list_is_repaired(lab: Stack, keys: Path, damage: s
     lab.on("lb1", f"{damage} {path}")
     done = login(lab, keys / "bob", "bob", "true")
     assert (done.returncode == 0) is lets_in, done
-    assert cluster("up", lab.folder, "--only", "ssh_trust", "--no-verify").code == 0
+    assert cluster("up", lab.folder, "--only", "ssh_trust", "--node", "lb1", "--no-verify").code == 0
     assert lab.on("lb1", f"sha256sum {path}") == before
     assert login(lab, keys / "bob", "bob", "true").returncode == 0
 
@@ -288,5 +288,5 @@ def test_operators_removed_from_the_topology_cannot_log_in(lab: Stack, keys: Pat
     assert lab.on("lb1", "stat -c %U /home/bob") == "bob\n", (
         "bob no longer owns his home directory after his access was removed"
     )
-    again = cluster("up", lab.folder, "--only", "access", "--no-verify", "-o", "json")
+    again = cluster("up", lab.folder, "--only", "access", "--node", "lb1", "--no-verify", "-o", "json")
     assert again.json["changed"] == 0, again

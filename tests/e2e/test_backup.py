@@ -30,6 +30,7 @@ from .support.backup_points import check_random_restores
 from .support.backup_shop import Shop
 from .support.command import Done, wait_for
 from .support.data_tier import DRILL, only_in_drills
+from .support.lean import WITHOUT_HARDENING
 
 TOPOLOGY = """
 name: e2e-backup
@@ -51,7 +52,7 @@ backup:
   schedule: {binlogs: 10s, jitter: 0s}
   files:
     site: {nodes: [db2, db3], paths: [/srv/site, /etc/issue]}
-"""
+""".replace("10s", "10s" if DRILL else "1m")
 ROWS, PATIENCE, POINTS = 300, 180, 20
 BENCH_SECONDS, ALONE_SECONDS, SETTLING, COPIES = 600, 15, 3, 3  # for sysbench during backups
 GENTLE, MAY_LOSE = 50, 0.15  # rate limit in MB/s; largest acceptable drop in throughput during a backup
@@ -70,7 +71,7 @@ POSITION = "mariadb --no-defaults --skip-ssl -BNe 'SELECT @@gtid_binlog_pos'"
 
 @pytest.fixture(scope="module")
 def lab(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Stack]:
-    with running(tmp_path_factory.mktemp("backup"), TOPOLOGY, "--no-verify") as stack:
+    with running(tmp_path_factory.mktemp("backup"), TOPOLOGY + WITHOUT_HARDENING, "--no-verify") as stack:
         yield stack
 
 

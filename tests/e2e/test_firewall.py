@@ -14,7 +14,7 @@ import pytest
 
 from .conftest import Stack
 from .support.command import CHECKOUT, Done, cluster, wait_for
-from .support.data_tier import only_in_drills
+from .support.data_tier import DRILL, only_in_drills
 from .support.scan import EVERY_TCP_PORT, SOME_UDP_PORTS, Scanner, declared, open_ports
 from .support.small_lab import ADDRESSES, NETWORK, VIP
 
@@ -35,9 +35,9 @@ def expect_unchanged_firewall(lab: Stack) -> Iterator[None]:
         assert lab.on(node, f"{left} || true") == ""
 
 
-def apply_firewall(lab: Stack) -> Done:
+def apply_firewall(lab: Stack, *options: str) -> Done:
     """Run the firewall stage, which must succeed."""
-    done = cluster("up", lab.folder, "--only", "firewall", "--no-verify", "-o", "json")
+    done = cluster("up", lab.folder, "--only", "firewall", "--no-verify", "-o", "json", *options)
     assert done.code == 0, done
     return done
 
@@ -66,9 +66,10 @@ def test_a_scan_from_a_node_finds_what_is_declared_for_it(lab: Stack, source: st
 
 
 def test_only_frontends_are_open_to_strangers(lab: Stack) -> None:
-    assert open_ports(lab, STRANGER, ADDRESSES["web1"], "tcp", EVERY_TCP_PORT) == set()
+    low_ports = range(1, 10000)  # they include all ports that the topology uses
+    assert open_ports(lab, STRANGER, ADDRESSES["web1"], "tcp", EVERY_TCP_PORT if DRILL else low_ports) == set()
     assert open_ports(lab, STRANGER, ADDRESSES["lb1"], "tcp", EVERY_TCP_PORT) == {80}
-    assert open_ports(lab, STRANGER, VIP, "tcp", tuple(range(1, 9200))) == {80, 8081}
+    assert open_ports(lab, STRANGER, VIP, "tcp", low_ports) == {80, 8081}
     assert open_ports(lab, STRANGER, ADDRESSES["lb1"], "udp", SOME_UDP_PORTS) == set()
 
 
@@ -193,7 +194,7 @@ def test_the_firewall_and_other_tables_do_not_disturb_each_other(lab: Stack) -> 
         lab.on("web1", "systemctl restart cluster-firewall")
         assert "4444" in lab.on("web1", "nft list table inet own")
         lab.on("web1", "nft delete table inet cluster")
-        apply_firewall(lab)
+        apply_firewall(lab, "--node", "web1")
         assert "4444" in lab.on("web1", "nft list table inet own")
     finally:
         lab.on("web1", "mv /etc/nftables.kept /etc/nftables.conf; nft delete table inet own")
@@ -309,13 +310,13 @@ def test_an_excluded_control_machine_is_refused_before_a_change(lab: Stack, tmp_
 
 def test_a_disabled_firewall_is_removed(lab: Stack) -> None:
     path = lab.folder / "topology.yml"
-    good = path.read_text()
+    good, web1 = path.read_text(), ("--node", "web1")
     path.write_text(good.replace("firewall:\n", "firewall:\n  enabled: false\n"))
     try:
-        apply_firewall(lab)
+        apply_firewall(lab, *web1)
         assert table(lab, "web1") == ""
         assert "not-found" in lab.on("web1", "systemctl show -P LoadState cluster-firewall")
-        assert apply_firewall(lab).json["changed"] == 0
+        assert apply_firewall(lab, *web1).json["changed"] == 0
     finally:
         path.write_text(good)
-    assert apply_firewall(lab).json["changed"] == 3
+    assert apply_firewall(lab, *web1).json["changed"] == 1

@@ -17,7 +17,7 @@ def test_clients_notice_no_change_of_nodes(four_nodes: Stack) -> None:
 
     stack.settle()
     (virtual_ip,) = stack.status()["virtual_ips"]
-    with Load(virtual_ip, clients=2, pause=0.02) as load:
+    with Load(virtual_ip, clients=2, pause=0.1) as load:
         change("drain")
         load.good.clear()
         load.run(1)

@@ -84,7 +84,8 @@ def test_wrong_key_is_named(existing: Path, tmp_path: Path, stack: Stack) -> Non
 
 
 def test_a_changed_host_key_stops_the_run_and_shows_both_fingerprints(existing: Path, stack: Stack) -> None:
-    assert cluster("up", existing, "--only", "base", "--no-verify").code == 0
+    words = ("--only", "base", "--node", "web2", "--no-verify")
+    assert cluster("up", existing, *words).code == 0
     key = "/etc/ssh/ssh_host_ed25519_key"
     stack.on(
         "web2",
@@ -101,9 +102,8 @@ def test_a_changed_host_key_stops_the_run_and_shows_both_fingerprints(existing: 
         assert len(set(re.findall(r"SHA256:[A-Za-z0-9+/]{43}", done.err))) == 2
         trusted = cluster("trust", "-C", existing, "--yes", "web2")
         assert trusted.code == 0, trusted
-        assert cluster("up", existing, "--only", "base", "--no-verify").code == 0
+        assert cluster("up", existing, *words).code == 0
     finally:
-        words = ("--only", "base", "--node", "web2", "--no-verify")
         healed = cluster("up", stack.folder, *words)  # a lab accepts new host keys
     assert healed.code == 0, healed
 
@@ -237,7 +237,7 @@ def test_a_failed_reload_stops_the_run_without_effect_on_clients(stack: Stack) -
     assert line in good
     path.write_text(good.replace(line, f"{line}\n    max_connections: 3900"))
     try:
-        with Load("10.89.62.100", pause=0.02) as load:
+        with Load("10.89.62.100", clients=2, pause=0.05) as load:
             done = cluster("up", stack.folder, "--only", "load_balancer")
         assert done.code == 1, done
         check_error_format(done)

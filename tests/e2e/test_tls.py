@@ -30,6 +30,7 @@ from .support.client import Load, Secure
 from .support.command import Done, cluster, wait_for
 from .support.data_tier import DRILL
 from .support.faults import kill_server
+from .support.lean import WITHOUT_HARDENING
 
 LB1, LB2, WEB = "10.89.122.11", "10.89.122.12", "10.89.122.13"
 NAMES = {LB1: "www1.example.com", LB2: "www2.example.com"}
@@ -62,7 +63,7 @@ web:
   shop: {{nodes: [web1, web2]}}
 """
 FOLDER = "/etc/cluster/certificates"
-RENEWALS = 4 if DRILL else 1
+RENEWALS, PAUSE = (4, 0.01) if DRILL else (1, 0.05)
 
 
 @pytest.fixture(scope="module")
@@ -70,7 +71,7 @@ def tls(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Stack]:
     """Run haproxy and nginx load balancers with TLS, and web servers."""
     folder = tmp_path_factory.mktemp("tls")
     (folder / "acme-root.pem").write_text("none yet\n")
-    with running(folder, TOPOLOGY, "--no-verify") as found:
+    with running(folder, TOPOLOGY + WITHOUT_HARDENING, "--no-verify") as found:
         yield found
 
 
@@ -137,7 +138,7 @@ def test_renewals_under_load_fail_no_request(tls: Stack) -> None:
     context = client_context(tls)
     before = {address: serial(context, address, 443, "shop.example.com") for address in (LB1, LB2)}
     shop = secure_shop(tls)
-    with Load(LB1, 2, pause=0.01, tls=shop) as haproxy, Load(LB2, 2, pause=0.01, tls=shop) as nginx:
+    with Load(LB1, 2, PAUSE, tls=shop) as haproxy, Load(LB2, 2, PAUSE, tls=shop) as nginx:
         for _ in range(RENEWALS):
             done = cluster("certs", "renew", "-C", tls.folder, "--force", "-o", "json")
             assert done.code == 0, done

@@ -45,7 +45,8 @@ def test_the_first_up_is_verified_in_time(stack: Stack) -> None:
 
 def test_a_second_up_changes_nothing(stack: Stack) -> None:
     """Neither a normal run nor one with --full changes anything."""
-    for options in ((), ("--full",)):
+    some = () if DRILL else (f"--node={node}" for node in ONE_OF_EACH_KIND)
+    for options in ((), ("--full", *some)):
         done = cluster("up", stack.folder, "--no-verify", "-o", "json", *options)
         assert done.code == 0, done
         print(f"second up {' '.join(options)}: {done.json['seconds']} s")
@@ -93,28 +94,6 @@ def test_plain_ansible_changes_nothing(stack: Stack) -> None:
     assert all("changed=0" in row and "failed=0" in row and "unreachable=0" in row for row in rows), recap
 
 
-def test_verify_finds_a_stopped_service_a_missing_file_and_a_closed_port(stack: Stack) -> None:
-    stack.on("web2", "systemctl stop nginx")
-    stack.on("ops2", "mv /etc/chrony/cluster.keys /etc/chrony/away")
-    stack.on("web3", "nft insert rule inet cluster input tcp dport 80 drop")
-    try:
-        roles = [word for role in sorted({role for _, role in BROKEN}) for word in ("--role", role)]
-        done = cluster("verify", stack.folder, *roles, "-o", "json")
-        assert done.code == 5, done
-        assert "web2" in done.err
-        found = json.loads(Path(done.json["report"]).with_suffix(".json").read_text())["verify"]["matrix"]
-        assert [found[node][role]["failed"] > 0 for node, role in BROKEN] == [True] * len(BROKEN), found
-        status = cluster("status", stack.folder, "-o", "json")
-        assert status.code == 1
-        assert "web2: nginx is inactive" in status.json["problems"]
-    finally:
-        stack.on("ops2", "mv /etc/chrony/away /etc/chrony/cluster.keys")
-        stack.on("web3", "nft -f /etc/cluster/firewall.nft")
-        done = cluster("up", stack.folder, "--only", "web", "--only", "ntp", "--no-verify", "-o", "json")
-    assert done.code == 0, done
-    assert done.json["changed"] == 2  # nginx starts, and chrony reads its keys again
-
-
 def test_plan_names_every_change_by_hand_and_up_undoes_it(stack: Stack) -> None:
     """Changes all managed files on one node of each kind, and a service, a sysctl and the firewall on web2.
 
@@ -137,6 +116,28 @@ def test_plan_names_every_change_by_hand_and_up_undoes_it(stack: Stack) -> None:
     assert (mended.code, mended.json["changed"]) == (0, len(changes)), mended
     after = cluster("plan", stack.folder, "-o", "json")
     assert (after.code, after.json["changes"]) == (0, []), after
+
+
+def test_verify_finds_a_stopped_service_a_missing_file_and_a_closed_port(stack: Stack) -> None:
+    stack.on("web2", "systemctl stop nginx")
+    stack.on("ops2", "mv /etc/chrony/cluster.keys /etc/chrony/away")
+    stack.on("web3", "nft insert rule inet cluster input tcp dport 80 drop")
+    try:
+        roles = [word for role in sorted({role for _, role in BROKEN}) for word in ("--role", role)]
+        done = cluster("verify", stack.folder, *roles, "-o", "json")
+        assert done.code == 5, done
+        assert "web2" in done.err
+        found = json.loads(Path(done.json["report"]).with_suffix(".json").read_text())["verify"]["matrix"]
+        assert [found[node][role]["failed"] > 0 for node, role in BROKEN] == [True] * len(BROKEN), found
+        status = cluster("status", stack.folder, "-o", "json")
+        assert status.code == 1
+        assert "web2: nginx is inactive" in status.json["problems"]
+    finally:
+        stack.on("ops2", "mv /etc/chrony/away /etc/chrony/cluster.keys")
+        stack.on("web3", "nft -f /etc/cluster/firewall.nft")
+        done = cluster("up", stack.folder, "--only", "web", "--only", "ntp", "--no-verify", "-o", "json")
+    assert done.code == 0, done
+    assert done.json["changed"] == 2  # nginx starts, and chrony reads its keys again
 
 
 def test_the_report_is_a_single_self_contained_file(stack: Stack) -> None:

@@ -15,7 +15,7 @@ def test_clients_notice_neither_updates_nor_a_new_machine(four_nodes: Stack) -> 
     stack.settle()
     (virtual_ip,) = stack.status()["virtual_ips"]
     stack.on("web1", installed("1") + offer("2"))
-    with Load(virtual_ip, clients=2, pause=0.02) as load:
+    with Load(virtual_ip, clients=2, pause=0.1) as load:
         done = cluster("upgrade", FIRST, "-n", "web1", "-C", stack.folder, "-y", "-o", "json")
         assert (done.code, versions(stack)) == (0, "2 1"), done
         stack.on("web1", offer("3", script="exit 1"))

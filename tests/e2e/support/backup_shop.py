@@ -12,6 +12,7 @@ from cluster_node.drill.ledger import Ledger
 from ..conftest import Stack
 from .command import cluster
 from .data_tier import SEED
+from .lean import DRILL
 
 WRITERS = 4
 
@@ -53,7 +54,7 @@ class Shop:
             prepare(connection, table)
         return Ledger(
             self.address, 3306, "shop", self.password, "shop", self.ca, self.folder / table, WRITERS, SEED,
-            table=table, pause=0.01,
+            table=table, pause=0.01 if DRILL else 0.1,
         )  # fmt: skip
 
     def marker(self, table: str, row: str = "id") -> tuple[str, set[int]]:

@@ -21,11 +21,12 @@ from cluster_node.drill.ledger import Ledger, Row, Verdict, connect, prepare, tr
 from ..conftest import Stack
 from .batch import Batch
 from .command import Done, cluster, wait_for
+from .lean import DRILL
 from .peek import Peek
 
 SEED = int(os.environ.get("CLUSTER_SEED", "1"))
-DRILL = os.environ.get("CLUSTER_DRILL") == "1"  # set by `make drill`: all faults, and ten kills
 WRITERS = 16
+PAUSE, ROWS = (0.05, 500) if DRILL else (0.2, 200)  # seconds between rows of a writer; rows around a fault
 SETTLE_SECONDS = 180
 SAMPLED = "shop.sampler"  # the table for the writes that show whether a node accepts writes
 TABLES = itertools.count(int(time.time()))  # every fault uses a new table, even in a reused lab
@@ -238,7 +239,7 @@ class Database:
         return found
 
     @contextmanager
-    def ledger(self, pause: float = 0.05) -> Iterator[tuple[Ledger, str]]:
+    def ledger(self, pause: float = PAUSE) -> Iterator[tuple[Ledger, str]]:
         """Run a ledger with its own table. Each writer waits `pause` seconds between rows."""
         table = f"ledger_{next(TABLES)}"
         with closing(self.connect()) as connection:
@@ -248,7 +249,7 @@ class Database:
             table=table, pause=pause,
         )  # fmt: skip
         with found:
-            found.wait_for(min(500, int(100 / pause)), 30)
+            found.wait_for(min(ROWS, int(100 / pause)), 30)
             yield found, table
 
     def under(self, what: str, fault: Callable[[Ledger], object], *, lagging: bool = False) -> Verdict:
@@ -266,7 +267,7 @@ class Database:
                 stack.enter_context(self.batch())
             ledger, table = stack.enter_context(self.ledger())
             fault(ledger)
-            ledger.wait_for(500, 90)
+            ledger.wait_for(ROWS, 90)
         self.settle()
         found = verdict(ledger.records(), self.rows(table), ledger.ended)
         label = what + (", under lag" if lagging else "")

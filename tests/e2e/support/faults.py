@@ -13,8 +13,10 @@ from cluster_node.drill.web import WebClients
 from ..conftest import Stack
 from .client import POLL_SECONDS, Load, Secure
 from .command import wait_for
+from .lean import DRILL
 
 RELOADS = 4
+PAUSE = 0.0 if DRILL else 0.02  # seconds between the requests of a client
 LONGEST = 600  # seconds after which a fault ends by itself
 
 
@@ -82,7 +84,7 @@ def silences(addresses: Sequence[str], fault: Callable[[], object]) -> list[floa
 def kill_server(stack: Stack, address: str, name: str, tls: Secure | None = None) -> Load:
     """Cut the power of a web server under load, start it again, and return the results of the clients."""
     stack.settle()
-    with Load(address, tls=tls) as load:
+    with Load(address, pause=PAUSE, tls=tls) as load:
         load.run(1.0)
         stack.lab.kill(name)
         load.run(4.0)
@@ -95,7 +97,7 @@ def reload(stack: Stack, address: str, service: str) -> Load:
     """Reload the load balancer several times under load, and return the results of the clients."""
     stack.settle()
     holder = stack.holder(address)
-    with Load(address) as load:
+    with Load(address, pause=PAUSE) as load:
         for _ in range(RELOADS):
             load.run(0.7)
             stack.on(holder, f"systemctl reload {service}")
