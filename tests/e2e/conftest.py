@@ -58,7 +58,11 @@ class Stack:
         try:
             wait_for("a healthy status", lambda: self.status()["healthy"], seconds, every=1)
         except AssertionError as error:
-            raise AssertionError(f"{error}: {self.status()['problems']}") from None
+            status = self.status()
+            for node, row in status["nodes"].items():
+                for unit in row["failed_units"]:
+                    print(self.on(node, f"journalctl --no-pager -n 10 -u {unit}"))
+            raise AssertionError(f"{error}: {status['problems']}") from None
 
     def on(self, node: str, command: str, seconds: float = 60) -> str:
         """Run a command as root on a node, without SSH."""
