@@ -27,14 +27,23 @@ class Server:
     def state(self) -> State:
         """Return the server's state with the free disk space, or an empty dictionary if it does not answer."""
         with self.lock:
-            try:
-                self.connection = self.connection or connect()
-                with self.connection.cursor() as cursor:
-                    state = self.mode.state(cursor)
-                return state | {"free_bytes": str(free_bytes()), "leaving": str(int(is_leaving()))}
-            except (pymysql.MySQLError, OSError):
-                self.connection = None
-                return {}
+            was_connected, began = self.connection is not None, time.monotonic()
+            state = self.ask()
+            # The connection fails at once if the server was restarted since the last check.
+            if not state and was_connected and time.monotonic() - began < SECONDS:
+                return self.ask()
+            return state
+
+    def ask(self) -> State:
+        """Ask the server once. After an error, drop the connection and return an empty dictionary."""
+        try:
+            self.connection = self.connection or connect()
+            with self.connection.cursor() as cursor:
+                state = self.mode.state(cursor)
+            return state | {"free_bytes": str(free_bytes()), "leaving": str(int(is_leaving()))}
+        except (pymysql.MySQLError, OSError):
+            self.connection = None
+            return {}
 
 
 def connect() -> Any:
