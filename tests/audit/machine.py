@@ -9,9 +9,11 @@ import shutil
 import socket
 import subprocess
 import time
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from pathlib import Path
+
+import pytest
 
 from tests.e2e.support.command import CLUSTER, Done, wait_for
 
@@ -165,6 +167,26 @@ class Machine:
                 yield
             finally:
                 libc.setns(here.fileno(), CLONE_NEWNET)
+
+
+@contextmanager
+def booted(image: Callable[[], Path], folder: Path, name: str) -> Iterator[Machine]:
+    """Run a machine, and remove it at the end. If this host cannot run one, skip the test, or fail it in CI.
+
+    Args:
+        image: A function that builds the image, and returns its directory.
+    """
+    if lacks := missing():
+        assert os.environ.get("CI") != "true", f"this needs {lacks}"
+        pytest.skip(f"this needs {lacks}")
+    machine = Machine(image(), folder, name)
+    machine.plug()
+    try:
+        machine.power_on()
+        yield machine
+    finally:
+        machine.power_off()
+        machine.unplug()
 
 
 def slow() -> dict[str, str]:

@@ -13,7 +13,7 @@ from typing import Any
 import pytest
 
 from tests.audit.image import image
-from tests.audit.machine import MANAGEMENT, Machine, missing
+from tests.audit.machine import MANAGEMENT, Machine, booted
 
 from .support.command import wait_for
 from .support.data_tier import only_in_drills
@@ -55,18 +55,11 @@ UNSAVED = "sync; sysctl -q vm.dirty_writeback_centisecs=0; echo text > /var/tmp/
 
 @pytest.fixture(scope="module")
 def machine(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Machine]:
-    if lacks := missing():
-        assert os.environ.get("CI") != "true", f"this needs {lacks}"
-        pytest.skip(f"this needs {lacks}")
-    found = Machine(image("drills", PACKAGES, FINISH), tmp_path_factory.mktemp("machine"), "cluster-drill")
-    found.plug()
-    try:
-        found.power_on()
+    with booted(
+        lambda: image("drills", PACKAGES, FINISH), tmp_path_factory.mktemp("machine"), "cluster-drill"
+    ) as found:
         set_up(found, WEB)
         yield found
-    finally:
-        found.power_off()
-        found.unplug()
 
 
 def set_up(machine: Machine, service: str) -> None:

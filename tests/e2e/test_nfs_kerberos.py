@@ -5,7 +5,6 @@ also runs the KDC.
 """
 
 import json
-import os
 import shlex
 import subprocess
 import time
@@ -17,7 +16,7 @@ import pytest
 
 from cluster_cli.security.secrets.store import Secrets
 from tests.audit.image import image
-from tests.audit.machine import Machine, missing, run
+from tests.audit.machine import Machine, booted, run
 
 from .conftest import Stack, place, running
 from .support.command import cluster, wait_for
@@ -86,19 +85,12 @@ PAUSE_SECONDS, HEAL_SECONDS = 20, 180
 
 @pytest.fixture(scope="module")
 def client(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Machine]:
-    if lacks := missing():
-        assert os.environ.get("CI") != "true", f"this needs {lacks}"
-        pytest.skip(f"this needs {lacks}")
-    found = Machine(image("kerberos", PACKAGES, FINISH), tmp_path_factory.mktemp("client"), "cluster-kerberos")
-    found.plug()
-    try:
-        found.power_on()
+    with booted(
+        lambda: image("kerberos", PACKAGES, FINISH), tmp_path_factory.mktemp("client"), "cluster-kerberos"
+    ) as found:
         found.ssh(f"ip address add {NETWORK}.200/24 dev enp0s5; ip link set enp0s5 up")
         found.ssh("systemctl start krb5-kdc rpc-gssd; mkdir /mnt/private /mnt/public")
         yield found
-    finally:
-        found.power_off()
-        found.unplug()
 
 
 @pytest.fixture(scope="module")

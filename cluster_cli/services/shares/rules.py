@@ -107,7 +107,8 @@ def load_balancers_lead_to_one_server(topology: Topology) -> Iterator[Problem]:
 def with_common_server(topology: Topology) -> Iterator[tuple[str, Nfs, Nfs, str]]:
     """Yield the pairs of shares that one node serves with NFS. A node has one NFS server for all its shares.
 
-    Each row has the name and settings of a share, the settings of an earlier one, and the start of a message.
+    Yields:
+        The name of a share, its NFS settings, those of the other share, and a text that names the common node.
     """
     served = [(name, share.nodes, share.nfs) for name, share in topology.shares.items() if share.nfs]
     for (other, its_nodes, its_nfs), (name, nodes, nfs) in combinations(served, 2):
@@ -132,7 +133,7 @@ def servers_have_one_keytab(topology: Topology) -> Iterator[Problem]:
         ours, its = nfs.kerberos, other.kerberos
         if ours and its and (ours.keytab, ours.realm) != (its.keytab, its.realm):
             what = f"{also}, which has another keytab or realm"
-            yield Problem(("shares", name, "nfs", "kerberos"), what, "use the same ones, or other nodes")
+            yield Problem(("shares", name, "nfs", "kerberos"), what, "use one keytab and realm, or other nodes")
 
 
 def both_sites_need_tickets(topology: Topology) -> Iterator[Problem]:
