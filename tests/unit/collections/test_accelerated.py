@@ -21,6 +21,7 @@ PLAY = r"""
     - {fail: {}, when: false, register: never}
     - {debug: {msg: "{{ item }}"}, when: item is defined, loop: [1], register: in_loop}
     - {debug: {}, when: missing > 1, ignore_errors: true, register: broken}
+    - {debug: {}, throttle: 1}
     - {include_tasks: missing.yml, when: never is not skipped}
     - copy:
         dest: "{{ playbook_dir }}/{{ inventory_hostname }}.json"
@@ -33,9 +34,10 @@ PLAY = r"""
 GATHERED = {"default_ipv4", "distribution_major_version", "hostname", "virtualization_role", "virtualization_type"}
 
 
-def results(folder, name):
+def results(folder, name, forks=5):
     settings = strategy() | collections() | {"ANSIBLE_STRATEGY": name, "XDG_CACHE_HOME": str(folder)}
     words = [Path(sys.executable).parent / "ansible-playbook", "-i", "a,b", "-c", "local", folder / "play.yml"]
+    words.append(f"--forks={forks}")
     done = subprocess.run(words, capture_output=True, text=True, timeout=300, env=os.environ | settings)
     assert done.returncode == 0, done.stdout + done.stderr
     files = [folder / "a.json", folder / "b.json"]
@@ -54,7 +56,7 @@ def test_results_are_those_of_the_strategy_linear(tmp_path):
     assert expected[0][0][-2:] == [r"a\tb", "a\tb"]
     assert results(tmp_path, "cluster.core.accelerated") == expected
     assert list((tmp_path / "cluster/code").iterdir())
-    assert results(tmp_path, "cluster.core.accelerated") == expected
+    assert results(tmp_path, "cluster.core.accelerated", forks=1) == expected
 
 
 def test_roles_use_only_the_facts_that_are_gathered():

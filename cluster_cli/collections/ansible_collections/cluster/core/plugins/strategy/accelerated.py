@@ -10,6 +10,7 @@ from typing import Any
 from ansible.plugins.strategy.linear import StrategyModule as Linear
 from ansible_collections.cluster.core.plugins.plugin_utils import compile_once, skipped_tasks
 from ansible_collections.cluster.core.plugins.plugin_utils.code_cache import CodeCache
+from ansible_collections.cluster.core.plugins.plugin_utils.worker_batch import WorkerBatch
 from ansible_mitogen.strategy import StrategyMixin
 
 from cluster_cli.base.errors import ClusterError
@@ -22,6 +23,7 @@ short_description: Run the roles of the cluster with Mitogen, and with less over
 description:
   - Gives the same results as the strategy C(linear). It is meant for the cluster's roles, not for other playbooks.
   - Compiles templates and modules only once, and starts no worker for a task whose condition is false.
+  - Starts the workers of a task together, after all of them are prepared.
   - Gathers only the facts that the roles use.
   - Uses internals of Ansible and Mitogen, so C(cluster) selects it only for the versions that it was tested with.
 author: the cluster maintainers
@@ -30,6 +32,10 @@ author: the cluster maintainers
 
 class StrategyModule(StrategyMixin, Linear):  # type: ignore[misc]
     """See the documentation above."""
+
+    def __init__(self, tqm: Any) -> None:
+        super().__init__(tqm)
+        self._batch = WorkerBatch()
 
     def run(self, iterator: Any, play_context: Any, result: int = 0) -> Any:
         """Run a play."""
@@ -42,12 +48,24 @@ class StrategyModule(StrategyMixin, Linear):  # type: ignore[misc]
         if task.action == "gather_facts" and not self._inventory_uses_facts:
             task_vars["ansible_facts_modules"] = ["cluster.core.node_facts"]
         if not (message := skipped_tasks.result_if_skipped(host, task, task_vars)):
-            super()._queue_task(host, task, task_vars, play_context)
+            self._queue_worker(host, task, task_vars, play_context)
             return
         queued = {"host": host, "task": task, "task_vars": task_vars, "play_context": play_context}
         self._queued_task_cache[host.name, task._uuid] = queued
         self._pending_results += 1
         self._final_q.send_task_result(*message)
+
+    def _queue_worker(self, host: Any, task: Any, task_vars: dict[str, Any], play_context: Any) -> None:
+        """Add a worker to the batch. If Ansible may have to wait for a free slot, start the batch first."""
+        if task.throttle or not self._batch.is_free(self._workers[self._cur_worker % len(self._workers)]):
+            self._batch.start()
+        with self._batch.collecting():
+            super()._queue_task(host, task, task_vars, play_context)
+
+    def _wait_on_pending_results(self, iterator: Any) -> Any:
+        """Start the batch, and wait for its results. Ansible calls this when a task is queued for all nodes."""
+        self._batch.start()
+        return super()._wait_on_pending_results(iterator)
 
     @functools.cached_property
     def _inventory_uses_facts(self) -> bool:
