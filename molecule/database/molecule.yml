@@ -2,6 +2,7 @@
 # Tests several roles in one lab. `make test` runs it instead of the scenarios that side_effect.yml imports.
 ansible:
   playbooks:
+    prepare: ../grafana/repository.yml
     converge: ../shared/site.yml
 
 verifier:

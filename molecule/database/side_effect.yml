@@ -22,3 +22,7 @@
 - name: Test the role mysqld_exporter
   ansible.builtin.import_playbook: ../mysqld_exporter/side_effect.yml
   vars: {role_tested: mysqld_exporter}
+
+- name: Test the role grafana
+  ansible.builtin.import_playbook: ../grafana/side_effect.yml
+  vars: {role_tested: grafana}

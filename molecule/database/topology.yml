@@ -25,4 +25,4 @@ backup:
     host: {nodes: [db1, db2], paths: [/etc/hostname, /etc/apt]}
     root: {nodes: [db1], paths: [/root]}
 
-monitoring: {nodes: [vote]}
+monitoring: {nodes: [vote], grafana: {}}

@@ -1,4 +1,4 @@
-# One node with Prometheus and Grafana. prepare.yml creates the Grafana package.
+# One node with Prometheus and Grafana. repository.yml creates the Grafana package.
 name: m-grafana
 provider: podman
 network: {subnet: 10.89.95.0/26}
