@@ -26,6 +26,8 @@ USUAL = "-usual"  # suffix of the standard image while the extended image has it
 # Services are disabled until a role configures them. Each node copies the new directories of /var/lib at its first
 # boot, because overlayfs cannot rename directories of the image. No role needs logind or SysV scripts, which
 # cause a third of the cost of each daemon-reload. The images of other releases keep both.
+# `restic init` chooses a key derivation that takes half a second, and each later command repeats it. If restic is
+# paused most of the time, it chooses one that takes a tenth of that.
 INSTALL = r"""set -eu
 export DEBIAN_FRONTEND=noninteractive
 folders() { find /var/lib -mindepth 1 -maxdepth 2 -type d | grep -Ev '/(apt|dpkg|systemd)/' | sort; }
@@ -56,12 +58,19 @@ Before=sysinit.target systemd-tmpfiles-setup.service
 [Service]
 Type=oneshot
 ExecStart=/bin/sh $data/copy
-ExecStartPost=/bin/systemctl disable node-data.service
+ExecStartPost=/bin/systemctl disable --no-reload node-data.service
 
 [Install]
 WantedBy=sysinit.target
 END
 systemctl enable node-data.service
+install /dev/stdin /usr/local/bin/restic <<'END'
+#!/bin/sh
+case " $* " in *" init "*) ;; *) exec /usr/bin/restic "$@" ;; esac
+/usr/bin/restic "$@" &
+while kill -STOP $!; do sleep 0.09; kill -CONT $!; sleep 0.01; done 2>/dev/null
+wait $!
+END
 rm -rf /tmp/* /var/tmp/*
 """
 

@@ -10,21 +10,28 @@ umask 027
 
 printf '#!/bin/sh\nexit 101\n' >/usr/sbin/policy-rc.d # services must not start before they are configured
 chmod +x /usr/sbin/policy-rc.d
+ln -s /bin/true /usr/local/bin/py3compile # Swift imports few of the modules that it depends on
 DEBIAN_FRONTEND=noninteractive apt-get -qq install -y --no-install-recommends \
     curl memcached swift-account swift-container swift-object swift-proxy >/dev/null
-rm /usr/sbin/policy-rc.d
+rm /usr/sbin/policy-rc.d /usr/local/bin/py3compile
 
 conf=/etc/swift
 printf '[swift-hash]\nswift_hash_path_suffix = a\nswift_hash_path_prefix = b\n' >$conf/swift.conf
 install -d -o swift -g swift /srv/node/d1
+umask 022
+python3 - <<END # also compiles the modules of the servers, which cannot write bytecode
+import swift.account.server, swift.container.server, swift.obj.server, swift.proxy.server
+from swift.common.ring import RingBuilder
+for port, kind in enumerate(("account", "container", "object"), 6200):
+    builder = RingBuilder(2, 1, 1)
+    builder.add_dev({"region": 1, "zone": 1, "ip": "127.0.0.1", "port": port, "device": "d1", "weight": 1,
+                     "replication_ip": "127.0.0.1", "replication_port": port})
+    builder.rebalance()
+    builder.get_ring().save(f"$conf/{kind}.ring.gz")
+END
+umask 027
 port=6200
 for kind in account container object; do
-    (
-        cd $conf
-        swift-ring-builder $kind.builder create 2 1 1
-        swift-ring-builder $kind.builder add r1z1-127.0.0.1:$port/d1 1
-        swift-ring-builder $kind.builder rebalance
-    ) >/dev/null
     cat >$conf/$kind-server.conf <<END
 [DEFAULT]
 bind_ip = 127.0.0.1
