@@ -39,6 +39,7 @@ load_balancers:
   edge:
     engine: haproxy
     nodes: [lb1, lb2]
+    vrrp: {advert_interval: 500ms}
     virtual_ips:
       - {address: 10.89.110.100, prefer: lb1}
       - {address: 10.89.110.101, prefer: lb2}

@@ -31,7 +31,7 @@ coordination:
       shop: {prefixes: [/shop/, /service/flags/]}
 
 load_balancers:
-  files: {nodes: [n1, n2], virtual_ips: [{address: 10.89.184.100}]}
+  files: {nodes: [n1, n2], vrrp: {advert_interval: 500ms}, virtual_ips: [{address: 10.89.184.100}]}
 
 shares:
   uploads:

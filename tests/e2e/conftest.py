@@ -17,7 +17,7 @@ from cluster_cli.render.workspace import Workspace
 
 from .support import small_lab
 from .support.command import CHECKOUT, Done, cluster, wait_for
-from .support.lean import WITHOUT_HARDENING
+from .support.lean import lean, with_slow_vrrp
 from .support.peek import AWAY, Peek
 
 if TYPE_CHECKING:
@@ -167,7 +167,7 @@ def stack(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Stack]:
 @pytest.fixture(scope="session")
 def four_nodes(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Stack]:
     """Return a lab with two load balancers and two web servers, for tests that run `up` many times."""
-    text = (Path(__file__).parent / "support/four_nodes.yml").read_text() + WITHOUT_HARDENING
+    text = lean((Path(__file__).parent / "support/four_nodes.yml").read_text())
     with running(tmp_path_factory.mktemp("changes"), text, "--no-verify") as found:
         yield found
 
@@ -181,7 +181,8 @@ def keys(tmp_path_factory: pytest.TempPathFactory) -> Path:
 @pytest.fixture(scope="session")
 def lab(tmp_path_factory: pytest.TempPathFactory, keys: Path) -> Iterator[Stack]:
     """Return the three-node lab that is shared by the tests of operators, logs and the firewall."""
-    with running(tmp_path_factory.mktemp("small"), small_lab.topology(keys), "--no-verify") as found:
+    text = with_slow_vrrp(small_lab.topology(keys))
+    with running(tmp_path_factory.mktemp("small"), text, "--no-verify") as found:
         yield found
 
 

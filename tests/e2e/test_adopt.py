@@ -20,9 +20,6 @@ from .support.in_use import SET_UPS, SHARED, SetUp
 from .support.machines import Machines
 
 SUBNET = "10.89.191.0/24"
-INSTALL = (
-    "export DEBIAN_FRONTEND=noninteractive; apt-get -qq update && apt-get -qqy --no-install-recommends install"
-)
 SSH = """Host {name}
   HostName {address}
   User admin
@@ -44,7 +41,7 @@ def prepare(found: Machines, set_up: SetUp) -> None:
     """Install the packages, and write the configurations."""
 
     def install(name: str) -> None:
-        done = found.run(name, f"{INSTALL} {set_up.packages[name]} >/dev/null")
+        done = found.run(name, machines.install(set_up.packages[name]))
         assert done.returncode == 0, done
 
     with ThreadPoolExecutor() as pool:

@@ -30,7 +30,7 @@ from .support.backup_points import check_random_restores
 from .support.backup_shop import Shop
 from .support.command import Done, wait_for
 from .support.data_tier import DRILL, only_in_drills
-from .support.lean import WITHOUT_HARDENING
+from .support.lean import lean
 
 TOPOLOGY = """
 name: e2e-backup
@@ -71,7 +71,7 @@ POSITION = "mariadb --no-defaults --skip-ssl -BNe 'SELECT @@gtid_binlog_pos'"
 
 @pytest.fixture(scope="module")
 def lab(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Stack]:
-    with running(tmp_path_factory.mktemp("backup"), TOPOLOGY + WITHOUT_HARDENING, "--no-verify") as stack:
+    with running(tmp_path_factory.mktemp("backup"), lean(TOPOLOGY), "--no-verify") as stack:
         yield stack
 
 

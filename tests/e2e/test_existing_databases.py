@@ -100,7 +100,7 @@ class Site:
     def use(self, schemas: Mapping[str, str], *, running: bool = True) -> None:
         """Install a server with rows on some machines. `schemas` maps each machine to the name of its schema."""
         name, stop = self.server.name, "" if running else f"; systemctl stop {self.server.name}"
-        install = f"apt-get update -qq && DEBIAN_FRONTEND=noninteractive apt-get install -y -qq {name}-server"
+        install = machines.install(f"--install-recommends {name}-server")
         with ThreadPoolExecutor() as pool:
             fill = [
                 f'{install} && {name} -e "{self.server.fill.format(schema)}"{stop}' for schema in schemas.values()

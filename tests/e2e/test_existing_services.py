@@ -9,7 +9,8 @@ import yaml
 
 from .support import machines, snapshot
 from .support.command import cluster
-from .support.machines import Machines
+from .support.lean import DRILL
+from .support.machines import Machines, install
 
 SUBNET = "10.89.158.0/24"
 TOPOLOGY = """
@@ -22,9 +23,6 @@ load_balancers:
 web:
   shop: {nodes: [app]}
 """
-INSTALL = (
-    "export DEBIAN_FRONTEND=noninteractive; apt-get -qq update && apt-get -qqy --no-install-recommends install "
-)
 HAPROXY = """
 defaults
   mode http
@@ -38,11 +36,11 @@ frontend old
 SITE = "server { listen 80; location / { return 200 'old site'; } }\n"
 BY_HAND = {
     # nginx uses the port of the cluster's haproxy, and haproxy has a configuration that the cluster replaces
-    "edge": f"{INSTALL} haproxy nginx-light curl >/dev/null && rm /etc/nginx/sites-enabled/default"
+    "edge": f"{install('haproxy nginx-light curl')} && rm /etc/nginx/sites-enabled/default"
     f" && cat > /etc/haproxy/haproxy.cfg <<'END'\n{HAPROXY}END\n"
     f"cat > /etc/nginx/conf.d/old.conf <<'END'\n{SITE}END\n"
     "systemctl restart haproxy nginx",
-    "app": f"{INSTALL} nginx-light curl >/dev/null && rm /etc/nginx/sites-enabled/default"
+    "app": f"{install('nginx-light curl')} && rm /etc/nginx/sites-enabled/default"
     f" && cat > /etc/nginx/conf.d/old.conf <<'END'\n{SITE}END\n"
     "systemctl restart nginx && systemctl disable -q nginx",
 }
@@ -50,8 +48,8 @@ BY_HAND = {
 
 @pytest.fixture(scope="module")
 def used(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Machines]:
-    """Return machines with Debian 12 and 13 and manually configured services."""
-    releases = {"edge": "bookworm", "app": "trixie"}
+    """Return machines with manually configured services. A second release needs a minute to build its image."""
+    releases = {"edge": "bookworm" if DRILL else "trixie", "app": "trixie"}
     with machines.running("services-e2e", SUBNET, releases, tmp_path_factory.mktemp("key")) as found:
         for name, command in BY_HAND.items():
             done = found.run(name, command)

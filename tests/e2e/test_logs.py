@@ -15,7 +15,7 @@ from .support.data_tier import DRILL, SEED, only_in_drills
 from .support.faults import injected
 
 AWAY = 60 if DRILL else 20  # seconds for which a receiver is stopped
-LINES_PER_SECOND = 200
+LINES_PER_SECOND = 200 if DRILL else 50
 ARRIVE = 90  # time limit in seconds for all lines to arrive
 # Logs numbered lines. Arguments: MARK COUNT RATE. It runs as a unit, so that the lines carry a service name.
 # The lines have different lengths, so that a partly overwritten line is visible.

@@ -30,7 +30,7 @@ from .support.client import Load, Secure
 from .support.command import Done, cluster, wait_for
 from .support.data_tier import DRILL
 from .support.faults import kill_server
-from .support.lean import WITHOUT_HARDENING
+from .support.lean import lean
 
 LB1, LB2, WEB = "10.89.122.11", "10.89.122.12", "10.89.122.13"
 NAMES = {LB1: "www1.example.com", LB2: "www2.example.com"}
@@ -71,7 +71,7 @@ def tls(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Stack]:
     """Run haproxy and nginx load balancers with TLS, and web servers."""
     folder = tmp_path_factory.mktemp("tls")
     (folder / "acme-root.pem").write_text("none yet\n")
-    with running(folder, TOPOLOGY + WITHOUT_HARDENING, "--no-verify") as found:
+    with running(folder, lean(TOPOLOGY), "--no-verify") as found:
         yield found
 
 

@@ -100,6 +100,12 @@ class Machines:
         }
 
 
+def install(packages: str) -> str:
+    """Return a shell command that installs packages. It updates the package index only after a failure."""
+    command = f"DEBIAN_FRONTEND=noninteractive apt-get -qqy --no-install-recommends install {packages} >/dev/null"
+    return f"{{ {command} || {{ apt-get -qq update && {command}; }}; }}"
+
+
 def image(engine: Engine, suite: str) -> str:
     """Return the image of a release, after building it if necessary."""
     sources = host_sources(suite)
