@@ -50,6 +50,11 @@ def no_rows(_part: Any) -> tuple[()]:
     return ()
 
 
+def never(_part: Any) -> bool:
+    """Return False."""
+    return False
+
+
 @dataclass(frozen=True)
 class Status:
     """A service's part of the status document, which `cluster status -o json` prints.
@@ -60,6 +65,8 @@ class Status:
         describe: Builds this part of the document from the nodes' answers.
         problems: Yields each problem that the document shows, as a StatusProblem or as a plain sentence.
         rows: Returns this part as (label, text) rows for the table of `cluster status`.
+        shows_split: Returns whether this part shows a split brain. The questions are then asked once more, because
+            nodes that answer at different moments of a normal change can give the same picture.
     """
 
     part: str
@@ -67,6 +74,7 @@ class Status:
     describe: Callable[[Answers], Any]
     problems: Callable[[Topology, Mapping[str, Any]], Iterable[StatusProblem | str]] = no_problems
     rows: Callable[[Any], Iterable[tuple[str, str]]] = no_rows
+    shows_split: Callable[[Any], bool] = never
 
 
 def reachable(document: Mapping[str, Any]) -> dict[str, bool]:

@@ -183,6 +183,7 @@ KEEPALIVED = Service(
             lambda _, host: {"addresses": "ip -j addr show"} if "keepalived" in host.groups else {},
             described,
             problems,
+            shows_split=lambda rows: any(len(row["holders"]) > 1 for row in rows.values()),
         ),
     ),
 )

@@ -9,10 +9,10 @@ from cluster_cli.contract.host import Host
 from cluster_cli.contract.limits import DISK_FULL_PERCENT
 from cluster_cli.contract.service import Service
 from cluster_cli.contract.status import Answers, StatusProblem
-from cluster_cli.nodes.collect import collect_all
+from cluster_cli.nodes.collect import LOST, collect_all
 from cluster_cli.nodes.lock.current_run import at_work
 from cluster_cli.operations.status import answers
-from cluster_cli.operations.status.questions import questions
+from cluster_cli.operations.status.questions import questions, questions_of
 from cluster_cli.render.inventory import Inventory
 from cluster_cli.services import SERVICES
 from cluster_cli.topology.model import Topology
@@ -34,9 +34,19 @@ Found = Mapping[str, Mapping[str, Outcome]]
 
 def gather(topology: Topology, inventory: Inventory) -> dict[str, Any]:
     """Return the status document (docs/reference/status.md). Unreachable nodes cause no error."""
-    queries = [(host, questions(topology, host)) for host in inventory.hosts]
-    outcomes = collect_all(queries, timeout=NODE_SECONDS, connect_seconds=CONNECT_SECONDS)
-    return describe(topology, inventory, outcomes)
+    outcomes = ask((host, questions(topology, host)) for host in inventory.hosts)
+    document = describe(topology, inventory, outcomes)
+    if split := [part for part in PARTS if part.shows_split(document[part.part])]:
+        hosts = [host for host in inventory.hosts if document["nodes"][host.name]["reachable"]]
+        for name, row in ask((host, questions_of(split, topology, host)) for host in hosts).items():
+            outcomes[name] |= {question: outcome for question, outcome in row.items() if outcome.rc != LOST}
+        document = describe(topology, inventory, outcomes)
+    return document
+
+
+def ask(queries: Iterable[tuple[Host, Mapping[str, str]]]) -> dict[str, dict[str, Outcome]]:
+    """Run commands on nodes. Return the outcomes by node, then by command."""
+    return collect_all(queries, timeout=NODE_SECONDS, connect_seconds=CONNECT_SECONDS)
 
 
 def describe(topology: Topology, inventory: Inventory, outcomes: Found) -> dict[str, Any]:

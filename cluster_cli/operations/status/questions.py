@@ -1,8 +1,9 @@
 """The shell commands for the status of each node."""
 
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 
 from cluster_cli.contract.host import Host
+from cluster_cli.contract.status import Status
 from cluster_cli.nodes.lock.current_run import QUESTION as AT_WORK
 from cluster_cli.services import SERVICES
 from cluster_cli.topology.model import Topology
@@ -31,10 +32,12 @@ def questions(topology: Topology, host: Host) -> dict[str, str]:
         "failed": "systemctl list-units --failed --no-legend --plain | cut -d' ' -f1",
         "at_work": AT_WORK,
     }
-    for service in SERVICES:
-        for part in service.status:
-            commands |= part.questions(topology, host)
-    return commands
+    return commands | questions_of((part for service in SERVICES for part in service.status), topology, host)
+
+
+def questions_of(parts: Iterable[Status], topology: Topology, host: Host) -> dict[str, str]:
+    """Return the commands of some parts of the status for one node, by name."""
+    return {name: command for part in parts for name, command in part.questions(topology, host).items()}
 
 
 def unit_states(units: Sequence[str]) -> str:

@@ -224,4 +224,5 @@ STATUS = Status(
     questions,
     described_all,
     lambda topology, document: problems(topology, document["databases"], reachable(document)),
+    shows_split=lambda rows: any(row["guarantee"] == galera.SPLIT for row in rows.values()),
 )

@@ -4,9 +4,13 @@ import subprocess
 from ipaddress import IPv4Address
 from pathlib import Path
 
+import pytest
+
 from cluster_cli.base.haproxy import haproxy_servers
 from cluster_cli.base.outcome import Outcome
 from cluster_cli.contract.connection import Access
+from cluster_cli.nodes.collect import LOST
+from cluster_cli.operations.status import gather
 from cluster_cli.operations.status.gather import describe
 from cluster_cli.operations.status.questions import questions
 from cluster_cli.render.hosts import render
@@ -73,6 +77,23 @@ def test_a_virtual_ip_without_exactly_one_holder_is_a_problem() -> None:
     assert document(answers(()))["problems"] == ["virtual IP 10.0.0.100 is held by no node"]
     (problem,) = document(answers(("lb1", "lb2")))["problems"]
     assert "lb1 and lb2 at once (split brain)" in problem
+
+
+@pytest.mark.parametrize(
+    ("second", "holders"),
+    [
+        (answers(("lb2",)), ["lb2"]),
+        (answers(("lb1", "lb2")), ["lb1", "lb2"]),
+        (answers(("lb2",)) | {"lb1": {"addresses": output("", LOST)}}, ["lb1", "lb2"]),
+    ],
+    ids=["a hand-over", "a split brain", "no second answer"],
+)
+def test_two_holders_are_asked_again(monkeypatch, second, holders) -> None:
+    rounds = iter([answers(("lb1", "lb2")), second])
+    monkeypatch.setattr(gather, "ask", lambda _: next(rounds))
+    topology = parse(TEXT)
+    status = gather.gather(topology, render(topology, Access("/t/topology.yml", "", "", "", "")))
+    assert status["virtual_ips"]["10.0.0.100"]["holders"] == holders
 
 
 def test_a_server_is_down_if_one_balancer_does_not_reach_it() -> None:
