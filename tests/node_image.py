@@ -99,7 +99,8 @@ def build(engine: Engine, name: str, script: str) -> str:
         lines = (f"FROM {name}", "COPY install /run/install", "RUN sh /run/install")
         (Path(folder) / "Containerfile").write_text("\n".join(lines) + "\n")
         limits = [f"--ulimit={key}={limit}:{limit}" for key, limit in host.ulimits().items()]
-        words = ["--network=host", "--tag", full, "--file", f"{folder}/Containerfile", folder]
+        isolation = ["--isolation=chroot"] if engine.name == "podman" else []  # otherwise it polls runc
+        words = [*isolation, "--network=host", "--tag", full, "--file", f"{folder}/Containerfile", folder]
         engine.run("build", *limits, *words, timeout=900)
     return full
 

@@ -66,7 +66,8 @@ DPKG_OPTIONS = (
 # - Most systemd generators are masked: a container has no disk or TPM to detect, and they run at every reload of
 #   systemd, which package installations trigger.
 # - The scripts for the message of the day are removed, because they run at every SSH login.
-# - apt's cache is generated here once, not on every node.
+# - apt's cache is generated here once, not on every node. It is only valid while the index files keep their times,
+#   and mmdebstrap resets all times that are later than its start.
 # - wait-online is masked because it can delay the boot by two minutes, and path units are masked because each
 #   uses one of the host's 128 inotify instances.
 # - Debian's packages of Java cannot be installed without the directory of manual pages.
@@ -126,6 +127,7 @@ touch /etc/default/locale
 rm -f /var/lib/dbus/machine-id
 : > /etc/machine-id
 for file in hosts hostname; do { : > /etc/$file; } 2>/dev/null || true; done
+find /var/lib/apt/lists -type f -mmin -60 -exec touch -d '1 hour ago' {} +
 apt-cache --quiet=2 gencaches
 rm -rf /var/cache/apt/archives/*.deb /var/log/apt/* /var/log/dpkg.log /tmp/* /var/tmp/*
 """

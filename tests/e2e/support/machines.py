@@ -53,6 +53,7 @@ systemctl mask systemd-networkd-wait-online.service systemd-networkd.service net
 useradd --create-home --shell /bin/bash --groups sudo USER
 echo 'USER ALL=(ALL) NOPASSWD: ALL' > /etc/sudoers.d/90-USER
 chmod 440 /etc/sudoers.d/90-USER
+find /var/lib/apt/lists -type f -mmin -60 -exec touch -d '1 hour ago' {} +
 apt-cache --quiet=2 gencaches
 rm -rf /var/cache/apt/archives/*.deb /tmp/* /var/tmp/*
 """.replace("USER", USER)
