@@ -11,7 +11,7 @@ umask 027
 printf '#!/bin/sh\nexit 101\n' >/usr/sbin/policy-rc.d # services must not start before they are configured
 chmod +x /usr/sbin/policy-rc.d
 ln -s /bin/true /usr/local/bin/py3compile # Swift imports few of the modules that it depends on
-DEBIAN_FRONTEND=noninteractive apt-get -qq install -y --no-install-recommends \
+DEBIAN_FRONTEND=noninteractive apt-get -qq install -y --no-install-recommends -o DPkg::Path="/usr/local/bin:$PATH" \
     curl memcached swift-account swift-container swift-object swift-proxy >/dev/null
 rm /usr/sbin/policy-rc.d /usr/local/bin/py3compile
 
