@@ -9,7 +9,7 @@ from cluster_cli.contract.host import Host
 from cluster_cli.contract.limits import DISK_FULL_PERCENT
 from cluster_cli.contract.service import Service
 from cluster_cli.contract.status import Answers, StatusProblem
-from cluster_cli.nodes.collect import LOST, collect_all
+from cluster_cli.nodes.collect import collect_all
 from cluster_cli.nodes.lock.current_run import at_work
 from cluster_cli.operations.status import answers
 from cluster_cli.operations.status.questions import questions, questions_of
@@ -39,7 +39,7 @@ def gather(topology: Topology, inventory: Inventory) -> dict[str, Any]:
     if split := [part for part in PARTS if part.shows_split(document[part.part])]:
         hosts = [host for host in inventory.hosts if document["nodes"][host.name]["reachable"]]
         for name, row in ask((host, questions_of(split, topology, host)) for host in hosts).items():
-            outcomes[name] |= {question: outcome for question, outcome in row.items() if outcome.rc != LOST}
+            outcomes[name] |= {question: outcome for question, outcome in row.items() if outcome.rc == 0}
         document = describe(topology, inventory, outcomes)
     return document
 

@@ -7,9 +7,10 @@ from pathlib import Path
 import pytest
 
 from cluster_cli.base.haproxy import haproxy_servers
-from cluster_cli.base.outcome import Outcome
+from cluster_cli.base.outcome import NOT_RUN, Outcome
 from cluster_cli.contract.connection import Access
 from cluster_cli.nodes.collect import LOST
+from cluster_cli.nodes.collector import LATE
 from cluster_cli.operations.status import gather
 from cluster_cli.operations.status.gather import describe
 from cluster_cli.operations.status.questions import questions
@@ -85,15 +86,40 @@ def test_a_virtual_ip_without_exactly_one_holder_is_a_problem() -> None:
         (answers(("lb2",)), ["lb2"]),
         (answers(("lb1", "lb2")), ["lb1", "lb2"]),
         (answers(("lb2",)) | {"lb1": {"addresses": output("", LOST)}}, ["lb1", "lb2"]),
+        (answers(("lb2",)) | {"lb1": {"addresses": output("", LATE)}}, ["lb1", "lb2"]),
     ],
-    ids=["a hand-over", "a split brain", "no second answer"],
+    ids=["a hand-over", "a split brain", "a lost connection", "a timeout"],
 )
 def test_two_holders_are_asked_again(monkeypatch, second, holders) -> None:
-    rounds = iter([answers(("lb1", "lb2")), second])
-    monkeypatch.setattr(gather, "ask", lambda _: next(rounds))
-    topology = parse(TEXT)
-    status = gather.gather(topology, render(topology, Access("/t/topology.yml", "", "", "", "")))
+    status = gathered(monkeypatch, TEXT, answers(("lb1", "lb2")), second)
     assert status["virtual_ips"]["10.0.0.100"]["holders"] == holders
+
+
+@pytest.mark.parametrize(("sizes", "is_split"), [((3, 3, 3), False), ((2, 2, 1), True)])
+def test_two_galera_groups_are_asked_again(monkeypatch, sizes, is_split) -> None:
+    def groups(*sizes):
+        state = "wsrep_local_state_comment\tSynced\nwsrep_cluster_status\tPrimary\nwsrep_cluster_size\t{}\n"
+        rows = zip(answers().items(), sizes, strict=True)
+        return {name: row | {"database": output(state.format(size))} for (name, row), size in rows}
+
+    text = TEXT + "databases: {main: {nodes: [lb1, lb2, web1], backup: {enabled: false}}}"
+    status = gathered(monkeypatch, text, groups(2, 2, 1), groups(*sizes))
+    assert any("has split" in problem for problem in status["problems"]) == is_split
+
+
+def gathered(monkeypatch, text, *rounds):
+    """Return the status of a cluster whose nodes give these answers, one round after the other."""
+    left, topology = list(rounds), parse(text)
+
+    def ask(queries):
+        known = left.pop(0)
+        return {
+            host.name: {name: known[host.name].get(name, NOT_RUN) for name in commands}
+            for host, commands in queries
+        }
+
+    monkeypatch.setattr(gather, "ask", ask)
+    return gather.gather(topology, render(topology, Access("/t/topology.yml", "", "", "", "")))
 
 
 def test_a_server_is_down_if_one_balancer_does_not_reach_it() -> None:

@@ -61,6 +61,8 @@ class StrategyModule(StrategyMixin, Linear):  # type: ignore[misc]
             self._batch.start()
         with self._batch.collecting():
             super()._queue_task(host, task, task_vars, play_context)
+        if self.debugger_active or task.debugger:  # its command `redo` queues a task while Ansible already waits
+            self._batch.start()
 
     def _wait_on_pending_results(self, iterator: Any) -> Any:
         """Start the batch, and wait for its results. Ansible calls this when a task is queued for all nodes."""
