@@ -168,7 +168,7 @@ def stack(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Stack]:
 def four_nodes(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Stack]:
     """Return a lab with two load balancers and two web servers, for tests that run `up` many times."""
     text = lean((Path(__file__).parent / "support/four_nodes.yml").read_text())
-    with running(tmp_path_factory.mktemp("changes"), text, "--no-verify") as found:
+    with running(tmp_path_factory.mktemp("changes"), with_slow_vrrp(text), "--no-verify") as found:
         yield found
 
 

@@ -24,7 +24,7 @@ from .support.alert_receiver import PATIENCE, Receiver, firing, over, provoke, s
 from .support.command import cluster, start, wait_for
 from .support.dashboards import Asked, ask_all, counted
 from .support.data_tier import DRILL, only_in_drills
-from .support.lean import lean
+from .support.lean import lean, with_slow_vrrp
 from .support.monitoring_costs import NODE_MEGABYTES, costs, of_node
 from .support.status_page import Browser, Shown, differences
 
@@ -124,7 +124,7 @@ system:
 
 @pytest.fixture(scope="module")
 def lab(receiver: Receiver, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Stack]:
-    with stand(receiver, tmp_path_factory.mktemp("monitoring"), lean(TOPOLOGY)) as found:
+    with stand(receiver, tmp_path_factory.mktemp("monitoring"), with_slow_vrrp(lean(TOPOLOGY))) as found:
         yield found
 
 

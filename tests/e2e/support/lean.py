@@ -8,15 +8,19 @@ SLOW_VRRP = "vrrp: {advert_interval: 500ms}"
 
 
 def lean(topology: str) -> str:
-    """Return a topology without hardening and with slow VRRP, for a lab that tests neither.
+    """Return a topology without hardening, for a lab that tests something else.
 
     The molecule scenarios and the lab of the README test the services on hardened nodes.
     """
-    return topology if DRILL else with_slow_vrrp(topology) + "hardening: {enabled: false}\n"
+    return topology if DRILL else topology + "hardening: {enabled: false}\n"
 
 
 def with_slow_vrrp(topology: str) -> str:
-    """Return a topology whose load balancers advertise and probe twice a second instead of ten times."""
+    """Return a topology whose load balancers advertise and probe twice a second instead of ten times.
+
+    The first holder of a virtual IP then needs longer, and `up` does not wait for it. So do not use this for a lab
+    that is verified right after keepalived has started.
+    """
     if DRILL:
         return topology
     in_flow_style = topology.replace(", virtual_ips:", f", {SLOW_VRRP}, virtual_ips:")
