@@ -26,8 +26,8 @@ USUAL = "-usual"  # suffix of the standard image while the extended image has it
 # Services are disabled until a role configures them. Each node copies the new directories of /var/lib at its first
 # boot, because overlayfs cannot rename directories of the image. No role needs logind or SysV scripts, which
 # cause a third of the cost of each daemon-reload. The images of other releases keep both.
-# `restic init` chooses a key derivation that takes half a second, and each later command repeats it. If restic is
-# paused most of the time, it chooses one that takes a tenth of that.
+# `restic init` chooses a key derivation that takes half a second, and each later command repeats it. A wrapper
+# pauses `restic init` most of the time, so that restic measures a slow machine and chooses a cheaper derivation.
 INSTALL = r"""set -eu
 export DEBIAN_FRONTEND=noninteractive
 folders() { find /var/lib -mindepth 1 -maxdepth 2 -type d | grep -Ev '/(apt|dpkg|systemd)/' | sort; }
@@ -99,7 +99,7 @@ def build(engine: Engine, name: str, script: str) -> str:
         lines = (f"FROM {name}", "COPY install /run/install", "RUN sh /run/install")
         (Path(folder) / "Containerfile").write_text("\n".join(lines) + "\n")
         limits = [f"--ulimit={key}={limit}:{limit}" for key, limit in host.ulimits().items()]
-        isolation = ["--isolation=chroot"] if engine.name == "podman" else []  # otherwise it polls runc
+        isolation = ["--isolation=chroot"] if engine.name == "podman" else []  # uses less CPU than runc
         words = [*isolation, "--network=host", "--tag", full, "--file", f"{folder}/Containerfile", folder]
         engine.run("build", *limits, *words, timeout=900)
     return full

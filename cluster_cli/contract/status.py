@@ -50,8 +50,8 @@ def no_rows(_part: Any) -> tuple[()]:
     return ()
 
 
-def never(_part: Any) -> bool:
-    """Return False."""
+def no_split(_part: Any) -> bool:
+    """Report no split brain."""
     return False
 
 
@@ -65,8 +65,8 @@ class Status:
         describe: Builds this part of the document from the nodes' answers.
         problems: Yields each problem that the document shows, as a StatusProblem or as a plain sentence.
         rows: Returns this part as (label, text) rows for the table of `cluster status`.
-        shows_split: Returns whether this part shows a split brain. The questions are then asked once more, because
-            nodes that answer at different moments of a normal change can give the same picture.
+        shows_split: Returns whether this part shows a split brain. If so, the nodes are asked again. They answer
+            at different moments, so a normal hand-over can look like a split brain.
     """
 
     part: str
@@ -74,7 +74,7 @@ class Status:
     describe: Callable[[Answers], Any]
     problems: Callable[[Topology, Mapping[str, Any]], Iterable[StatusProblem | str]] = no_problems
     rows: Callable[[Any], Iterable[tuple[str, str]]] = no_rows
-    shows_split: Callable[[Any], bool] = never
+    shows_split: Callable[[Any], bool] = no_split
 
 
 def reachable(document: Mapping[str, Any]) -> dict[str, bool]:

@@ -48,7 +48,7 @@ BY_HAND = {
 
 @pytest.fixture(scope="module")
 def used(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Machines]:
-    """Return machines with manually configured services. A second release needs a minute to build its image."""
+    """Return machines with manually configured services. Only drills build a second image for Debian 12."""
     releases = {"edge": "bookworm" if DRILL else "trixie", "app": "trixie"}
     with machines.running("services-e2e", SUBNET, releases, tmp_path_factory.mktemp("key")) as found:
         for name, command in BY_HAND.items():

@@ -1,7 +1,7 @@
 """Start the workers of a task together, after Ansible's main process has prepared all of them.
 
 After each fork, the first write to each memory page of the main process causes a page fault. Preparing a worker
-writes to about 2,000 pages, so a fork between two nodes doubles the cost of preparing the second one.
+writes to about 2,000 pages. In a batch, these faults occur once for each task instead of once for each node.
 """
 
 from __future__ import annotations
@@ -23,14 +23,15 @@ class WorkerBatch:
     def collecting(self) -> Iterator[None]:
         """Add the workers that Ansible starts in this block to the batch instead."""
         start = WorkerProcess.start
-        WorkerProcess.start = lambda worker: self._workers.append(worker)  # noqa: PLW0108  # only a function is bound
+        # The lambda is needed: Python would not pass the worker to the bound method `append`.
+        WorkerProcess.start = lambda worker: self._workers.append(worker)  # noqa: PLW0108
         try:
             yield
         finally:
             WorkerProcess.start = start
 
     def is_free(self, slot: Any) -> bool:
-        """Return whether a slot of Ansible's list of workers has no waiting or running worker."""
+        """Return whether Ansible can use a worker slot. It cannot if the worker in it is waiting or running."""
         return slot is None or not (slot in self._workers or slot.is_alive())
 
     def start(self) -> None:

@@ -61,7 +61,7 @@ class StrategyModule(StrategyMixin, Linear):  # type: ignore[misc]
             self._batch.start()
         with self._batch.collecting():
             super()._queue_task(host, task, task_vars, play_context)
-        if self.debugger_active or task.debugger:  # its command `redo` queues a task while Ansible already waits
+        if self.debugger_active or task.debugger:  # the debugger can queue a task after the batch has started
             self._batch.start()
 
     def _wait_on_pending_results(self, iterator: Any) -> Any:
