@@ -29,6 +29,14 @@
     healthy: "{{ __keepalived_healthy }}"
     helpers: ["{{ __keepalived_library }}"]
     in_use: "{{ __keepalived_in_use }}"
+  register: __keepalived_run
+
+# With the default interval, the election ends before the next task could notice it.
+- name: Wait until a node holds each address
+  ansible.builtin.command:
+    argv: [sh, -c, "{{ __keepalived_await_election }}"]
+  changed_when: false # it only waits
+  when: __keepalived_run is changed and keepalived_advert_ms > 100
 
 - name: Let open requests finish, then hand over the addresses
   ansible.builtin.command:

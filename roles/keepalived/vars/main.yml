@@ -57,6 +57,14 @@ __keepalived_healthy: >-
   grep -qxE 'MASTER|BACKUP' "$i" ||
   { echo "VRRP instance $i is in state $(cat "$i" 2>/dev/null || echo unknown)" >&2; exit 1; }; done
 
+# An instance starts in state BACKUP, and takes the address if it hears no holder for up to four intervals. So the address has a
+# holder as soon as the instance is in another state, or has been in this one for longer.
+__keepalived_election_seconds: "{{ (4 * keepalived_advert_ms + 300) / 1000 }}"
+__keepalived_await_election: >-
+  for _ in $(seq {{ (__keepalived_election_seconds * 10) | int }}); do
+  find {{ __keepalived_states }}/* -newermt '{{ __keepalived_election_seconds }} seconds ago' -exec cat {} + |
+  grep -qx BACKUP || break; sleep 0.1; done
+
 __keepalived_helper_files: >-
   {%- set files = [
         {'path': '/etc/sysctl.d/60-keepalived.conf', 'content': 'net.ipv4.ip_nonlocal_bind = 1\n'},

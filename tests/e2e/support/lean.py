@@ -16,11 +16,7 @@ def lean(topology: str) -> str:
 
 
 def with_slow_vrrp(topology: str) -> str:
-    """Return a topology whose load balancers advertise and probe twice a second instead of ten times.
-
-    The first holder of a virtual IP then needs longer, and `up` does not wait for it. So do not use this for a lab
-    that is verified right after keepalived has started.
-    """
+    """Return a topology whose load balancers advertise and probe twice a second instead of ten times."""
     if DRILL:
         return topology
     in_flow_style = topology.replace(", virtual_ips:", f", {SLOW_VRRP}, virtual_ips:")
