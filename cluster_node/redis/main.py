@@ -4,7 +4,7 @@
   create PRIMARY          write the missing configuration files
   choose_role             before the server starts, configure it to follow the current primary
   forget_removed_nodes    remove the nodes that left the topology from Sentinel's file
-  shorten_tilt            let Sentinel resume its work soon after it was blocked
+  set_sentinel_timing     let Sentinel notice a failure sooner, and resume its work soon after it was blocked
   apply_settings          apply changed settings to the running server
   hand_over               before the server stops, make a replica the primary
   switch_over [PRIMARY]   make the replica at that address the primary; without an address, any suitable replica
@@ -36,8 +36,8 @@ from cluster_node.redis import (
     state,
     switchover,
 )
+from cluster_node.redis.sentinel_timing import set_sentinel_timing
 from cluster_node.redis.settings import Settings, read_settings
-from cluster_node.redis.tilt import shorten_tilt
 
 
 def is_primary(settings: Settings) -> None:
@@ -51,7 +51,7 @@ STEPS: Mapping[str, Callable[..., Any]] = {
     "create": create.create,
     "choose_role": start.choose_role,
     "forget_removed_nodes": start.forget_removed_nodes,
-    "shorten_tilt": shorten_tilt,
+    "set_sentinel_timing": set_sentinel_timing,
     "apply_settings": live_settings.apply_settings,
     "hand_over": switchover.hand_over,
     "switch_over": switchover.switch_over,
