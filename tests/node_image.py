@@ -26,6 +26,8 @@ USUAL = "-usual"  # suffix of the standard image while the extended image has it
 # Services are disabled until a role configures them. Each node copies the new directories of /var/lib at its first
 # boot, because overlayfs cannot rename directories of the image. No role needs logind or SysV scripts, which
 # cause a third of the cost of each daemon-reload. The images of other releases keep both.
+# The image is a third smaller without the desktop libraries that ZooKeeper's package depends on, and with a small
+# first redo log of MariaDB. No role uses gsyncd, which glusterd would otherwise run 30 times at each start.
 # `restic init` chooses a key derivation that takes half a second, and each later command repeats it. A wrapper
 # pauses `restic init` most of the time, so that restic measures a slow machine and chooses a cheaper derivation.
 INSTALL = r"""set -eu
@@ -35,12 +37,18 @@ enabled() { systemctl --root=/ list-unit-files --state=enabled --no-legend | cut
 folders >/tmp/folders; enabled >/tmp/enabled
 printf '#!/bin/sh\nexit 101\n' >/usr/sbin/policy-rc.d; chmod 755 /usr/sbin/policy-rc.d
 echo 'path-exclude=/usr/share/javascript/moment-timezone/data/unpacked/*' >/etc/dpkg/dpkg.cfg.d/91-tests
-add() { apt-get install --yes --no-install-recommends PACKAGES; }
+mkdir -p /tmp/jre/DEBIAN /etc/mysql/conf.d
+printf '%s\n' 'Package: jre-without-desktop' 'Version: 1' 'Architecture: all' 'Maintainer: test <test@localhost>' \
+  'Provides: default-jre' 'Depends: default-jre-headless' 'Description: test' >/tmp/jre/DEBIAN/control
+dpkg-deb --build /tmp/jre /tmp/jre.deb
+printf '[mariadbd]\ninnodb_log_file_size = 4M\n' >/etc/mysql/conf.d/small.cnf
+add() { apt-get install --yes --no-install-recommends /tmp/jre.deb PACKAGES; }
 add || { apt-get update && add; }
-rm -f /usr/sbin/policy-rc.d /var/cache/apt/archives/*.deb
+rm -f /usr/sbin/policy-rc.d /etc/mysql/conf.d/small.cnf /var/cache/apt/archives/*.deb
 enabled | comm -13 /tmp/enabled - | xargs --no-run-if-empty systemctl --root=/ disable
 systemctl mask systemd-logind.service
 ln -s /dev/null /etc/systemd/system-generators/systemd-sysv-generator
+rm -f /usr/lib/*/glusterfs/gsyncd
 data=/usr/share/node-data
 mkdir $data
 folders | comm -13 /tmp/folders - | while read -r folder; do
