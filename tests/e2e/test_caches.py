@@ -21,7 +21,7 @@ from .support.cache_writers import Writers
 from .support.command import Done, cluster, wait_for
 from .support.data_tier import DRILL, only_in_drills
 from .support.faults import frozen_on, injected
-from .support.lean import lean
+from .support.lean import lean, with_slow_vrrp
 
 NETWORK = "10.89.154"
 VIP, PORT = f"{NETWORK}.100", 6379
@@ -166,7 +166,7 @@ def print_table() -> None:
 def cache(receiver: Receiver, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Cache]:
     folder = tmp_path_factory.mktemp("caches")
     whole = TOPOLOGY.replace("backup: {nodes", f"{MEMCACHED}backup: {{nodes") + MONITORING
-    lab = stand(receiver, folder, whole) if DRILL else running(folder, lean(TOPOLOGY))
+    lab = stand(receiver, folder, whole) if DRILL else running(folder, with_slow_vrrp(lean(TOPOLOGY)))
     with lab as stack:
         yield Cache(stack, login(stack))
         print_table()

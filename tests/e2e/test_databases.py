@@ -54,7 +54,7 @@ from .support.database_faults import (
     two_in_a_row,
 )
 from .support.interrupted import POINTS, WAYS, failover_killed, switchover_killed
-from .support.lean import lean
+from .support.lean import lean, with_slow_vrrp
 
 VIP = "10.89.75.100"
 KILLS, KILLS_WITH_MANUAL_FAILOVER = (10, 3) if DRILL else (1, 1)  # number of kills in each mode
@@ -133,7 +133,7 @@ def topology() -> str:
 
 @pytest.fixture(scope="module")
 def lab(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Stack]:
-    with running(tmp_path_factory.mktemp("data"), lean(topology())) as stack:
+    with running(tmp_path_factory.mktemp("data"), with_slow_vrrp(lean(topology()))) as stack:
         yield stack
         print_table()
 

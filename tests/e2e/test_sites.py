@@ -21,7 +21,7 @@ from .conftest import place, running
 from .support import following_cost
 from .support.command import CLUSTER, cluster, wait_for
 from .support.data_tier import DRILL, SEED, only_in_drills
-from .support.lean import lean
+from .support.lean import lean, with_slow_vrrp
 from .support.site_topologies import EXAMPLE, MODES, SMALL, example_with
 from .support.two_sites import NAMES, OTHER, ROWS, TwoSites
 
@@ -35,7 +35,7 @@ def sites(request: pytest.FixtureRequest, tmp_path_factory: pytest.TempPathFacto
     folder = place(tmp_path_factory.mktemp(f"sites-{request.param}"))
     folder.mkdir(exist_ok=True, parents=True)
     shutil.copy(EXAMPLE / "announce.sh", folder)
-    with running(folder, example_with(request.param) if DRILL else lean(SMALL)) as stack:
+    with running(folder, example_with(request.param) if DRILL else with_slow_vrrp(lean(SMALL))) as stack:
         yield TwoSites(stack, tmp_path_factory.mktemp("ledgers"))
 
 
