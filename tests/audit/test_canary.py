@@ -16,7 +16,7 @@ from cluster_cli.security.secrets.declared import needed_secrets
 from cluster_cli.security.secrets.store import Secrets
 from tests.audit.canary import Canaries, Watch, inside
 from tests.audit.labs import both_engines
-from tests.e2e.support.command import Done, cluster
+from tests.e2e.support.command import CLUSTER, Done, cluster
 
 LAB = both_engines("audit-canary", "10.89.68.0/24")
 # Files that are allowed to hold a plain-text secret, with their mode and owner. Only their service can read them.
@@ -58,7 +58,8 @@ class Evidence:
 
     def run(self, what: str, *words: str | Path) -> Done:
         """Run a `cluster` command with --debug, and with a separate directory for temporary files."""
-        self.done[what] = cluster("--debug", *words, env={"TMPDIR": str(self.scratch)}, timeout=PATIENCE)
+        env = {"TMPDIR": str(self.scratch)}
+        self.done[what] = cluster("--debug", *words, env=env, timeout=PATIENCE, program=CLUSTER)
         self.learn()
         return self.done[what]
 

@@ -8,7 +8,7 @@ from pathlib import Path
 
 from .conftest import Stack
 from .support.client import get
-from .support.command import CHECKOUT, cluster
+from .support.command import CHECKOUT, CLUSTER, cluster
 from .support.data_tier import DRILL
 
 VIP = "10.89.60.100"
@@ -47,7 +47,7 @@ def test_a_second_up_changes_nothing(stack: Stack) -> None:
     """Neither a normal run nor one with --full changes anything."""
     some = () if DRILL else (f"--node={node}" for node in ONE_OF_EACH_KIND)
     for options in ((), ("--full", *some)):
-        done = cluster("up", stack.folder, "--no-verify", "-o", "json", *options)
+        done = cluster("up", stack.folder, "--no-verify", "-o", "json", *options, program=CLUSTER)
         assert done.code == 0, done
         print(f"second up {' '.join(options)}: {done.json['seconds']} s")
         assert done.json["changed"] == 0

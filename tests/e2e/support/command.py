@@ -4,7 +4,6 @@ import json
 import os
 import signal
 import subprocess
-import sys
 import time
 from collections.abc import Callable, Mapping, Sequence
 from contextlib import suppress
@@ -12,8 +11,12 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
+from tests import fork_server
+from tests.fork_server import CLUSTER
+
+from .lean import DRILL
+
 CHECKOUT = Path(__file__).resolve().parents[3]
-CLUSTER = Path(sys.executable).parent / "cluster"
 
 
 @dataclass(frozen=True)
@@ -36,19 +39,20 @@ class Done:
 
 
 def cluster(
-    *words: str | Path, env: Mapping[str, str] | None = None, timeout: float = 600, program: Path = CLUSTER
+    *words: str | Path, env: Mapping[str, str] | None = None, timeout: float = 600, program: Path | None = None
 ) -> Done:
-    """Run `cluster WORDS...` outside of the checkout."""
-    began = time.monotonic()
-    done = subprocess.run(
-        [str(program), *map(str, words)],
-        capture_output=True,
-        text=True,
-        timeout=timeout,
-        env={**os.environ, **(env or {})},
-        cwd="/",
-        check=False,
-    )
+    """Run `cluster WORDS...` outside of the checkout.
+
+    `make test` saves the start of Python with a fork server, unless `program` names the executable.
+    """
+    began, variables = time.monotonic(), {**os.environ, **(env or {})}
+    if program or DRILL:
+        argv = [str(program or CLUSTER), *map(str, words)]
+        done = subprocess.run(
+            argv, capture_output=True, text=True, timeout=timeout, env=variables, cwd="/", check=False
+        )
+    else:
+        done = fork_server.run(words, variables, timeout)
     return Done(done.returncode, done.stdout, done.stderr, time.monotonic() - began)
 
 

@@ -3,7 +3,6 @@
 import base64
 import os
 import subprocess
-import sys
 from pathlib import Path
 
 import pytest
@@ -13,8 +12,9 @@ from cluster_cli.security.secrets.operator_secrets import secret_problems
 from cluster_cli.security.secrets.secret import Secret
 from cluster_cli.security.secrets.store import Secrets
 from cluster_cli.topology.references import secret_references
+from tests import fork_server
+from tests.fork_server import CLUSTER
 
-CLUSTER = Path(sys.executable).parent / "cluster"
 TOPOLOGY = """
 name: shop
 provider: podman
@@ -111,8 +111,7 @@ def test_commands_stop_before_any_change(
     (tmp_path / "topology.yml").write_text(text)
     secrets = Secrets.open(tmp_path / "secrets.yml", "shop")
     secrets.ensure("word", lambda: "w")
-    words = [str(CLUSTER), verb, str(tmp_path)]
-    done = subprocess.run(words, capture_output=True, text=True, env=dict(os.environ), check=False)
+    done = fork_server.run([verb, tmp_path], os.environ)
     assert done.returncode == 2, done.stderr
     assert f"topology.yml:{line}:" in done.stderr
     assert f"there is no secret {name} (add it: {secrets.edit}, a line `{name}: ...`)" in done.stderr

@@ -3,7 +3,6 @@
 import os
 import shutil
 import subprocess
-import sys
 from collections.abc import Callable
 from pathlib import Path
 
@@ -11,8 +10,9 @@ import pytest
 
 from cluster_cli.security.secrets.store import Secrets
 from cluster_cli.security.secrets.vault import KEY_FILE_ENV
+from tests import fork_server
+from tests.fork_server import CLUSTER
 
-CLUSTER = Path(sys.executable).parent / "cluster"
 LAB = "name: shop\nprovider: podman\nnetwork: {subnet: 10.89.121.0/24}\nnodes: {a: {}}\n"
 DAMAGES: dict[str, tuple[Callable[[Path, Path], object], str]] = {
     "wrong key": (lambda _, key: key.write_text("another\n"), "the secrets cannot be decrypted"),
@@ -46,9 +46,7 @@ def folder(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
 
 
 def run(*words: object) -> subprocess.CompletedProcess[str]:
-    return subprocess.run(
-        [str(CLUSTER), *map(str, words)], capture_output=True, text=True, env=dict(os.environ), check=False
-    )
+    return fork_server.run(words, os.environ)
 
 
 @pytest.mark.parametrize(

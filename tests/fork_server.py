@@ -1,0 +1,130 @@
+"""Run `cluster` in a fork of a process that has already imported it.
+
+A test run starts `cluster` 600 times, and its imports are most of the cost of a short command. Each command still
+has its own process, environment and output. Tests of the start itself must use the executable instead.
+"""
+
+import atexit
+import functools
+import gc
+import importlib
+import json
+import os
+import pkgutil
+import signal
+import socket
+import subprocess
+import sys
+import tempfile
+import threading
+import traceback
+from collections.abc import Mapping, Sequence
+from pathlib import Path
+from typing import NoReturn
+
+from tests.paths import ROOT
+
+CLUSTER = Path(sys.executable).parent / "cluster"
+LIBRARIES = ("ansible_runner.interface", "cryptography.x509", "pytest")  # commands import them on demand
+
+
+def run(words: Sequence[object], env: Mapping[str, str], timeout: float = 600) -> subprocess.CompletedProcess[str]:
+    """Run `cluster WORDS...` in the root directory and without input. The result is that of `subprocess.run`."""
+    argv, (ours, theirs) = [str(CLUSTER), *map(str, words)], socket.socketpair()
+    with ours, tempfile.TemporaryFile("w+") as out, tempfile.TemporaryFile("w+") as err:
+        with theirs:
+            socket.send_fds(server(env.get("PATH", "")), [b"."], [theirs.fileno(), out.fileno(), err.fileno()])
+        ours.settimeout(timeout)
+        ours.sendall(json.dumps([argv, dict(env)]).encode() + b"\n")
+        with ours.makefile() as answers:
+            pid = int(answers.readline())
+            try:
+                code = int(answers.readline() or -signal.SIGKILL)
+            except TimeoutError:
+                os.kill(pid, signal.SIGKILL)
+                raise subprocess.TimeoutExpired(argv, timeout) from None
+        out.seek(0)
+        err.seek(0)
+        return subprocess.CompletedProcess(argv, code, out.read(), err.read())
+
+
+@functools.cache
+def server(path: str) -> socket.socket:
+    """Start a server, which ends with this process. Each PATH has its own, because imports read that variable."""
+    ours, theirs = socket.socketpair(type=socket.SOCK_SEQPACKET)
+    argv = [sys.executable, "-m", __name__]
+    with theirs:
+        process = subprocess.Popen(argv, stdin=theirs.fileno(), cwd=ROOT, env=os.environ | {"PATH": path})
+    atexit.register(process.wait)
+    atexit.register(ours.close)
+    return ours
+
+
+def serve() -> None:
+    """Fork for each request, until the test process closes the connection."""
+    signal.signal(signal.SIGINT, signal.SIG_IGN)  # interrupted tests still have to remove their labs
+    signal.signal(signal.SIGCHLD, signal.SIG_IGN)  # no zombies
+    preload()
+    requests = socket.socket(fileno=os.dup(0))
+    os.dup2(os.open(os.devnull, os.O_RDONLY), 0)
+    while descriptors := socket.recv_fds(requests, 1, 3)[1]:
+        if not os.fork():
+            requests.close()
+            answer(*descriptors)
+        for descriptor in descriptors:
+            os.close(descriptor)
+
+
+def preload() -> None:
+    """Import all commands. Read a topology, which loads the services and builds the validators."""
+    os.environ["PYDANTIC_DISABLE_PLUGINS"] = "__all__"  # as in `main`
+    from cluster_cli import commands
+    from cluster_cli.render.load import parse
+    from cluster_cli.topology import templates
+
+    modules = pkgutil.walk_packages(commands.__path__, f"{commands.__name__}.")
+    for name in (*(module.name for module in modules), *LIBRARIES):
+        importlib.import_module(name)
+    parse(templates.text("full", "demo"))
+    gc.freeze()
+
+
+def answer(connection: int, out: int, err: int) -> NoReturn:
+    """Run one command in this process. Send the process id before, and the exit code afterwards."""
+    from cluster_cli.commands.main import main
+
+    signal.signal(signal.SIGINT, signal.default_int_handler)
+    signal.signal(signal.SIGCHLD, signal.SIG_DFL)
+    os.set_inheritable(connection, False)
+    for source, target in ((out, 1), (err, 2)):
+        os.dup2(source, target)
+        os.close(source)
+    os.chdir("/")
+    with open(connection, closefd=False) as request:
+        sys.argv, env = json.loads(request.readline())
+    os.environ.clear()
+    os.environ.update(env)
+    tempfile.tempdir = None  # read TMPDIR again
+    os.write(connection, f"{os.getpid()}\n".encode())
+    code = 1
+    try:
+        main()
+    except SystemExit as end:
+        code = int(end.code or 0)
+    except BaseException:
+        traceback.print_exc()
+    finish()
+    os.write(connection, f"{code}\n".encode())
+    os._exit(code)
+
+
+def finish() -> None:
+    """Do what Python does before it exits."""
+    threading._shutdown()  # type: ignore[attr-defined]
+    atexit._run_exitfuncs()
+    sys.stdout.flush()
+    sys.stderr.flush()
+
+
+if __name__ == "__main__":
+    serve()
