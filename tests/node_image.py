@@ -27,7 +27,8 @@ USUAL = "-usual"  # suffix of the standard image while the extended image has it
 # boot, because overlayfs cannot rename directories of the image. No role needs logind or SysV scripts, which
 # cause a third of the cost of each daemon-reload. The images of other releases keep both.
 # The image is a third smaller without the desktop libraries that ZooKeeper's package depends on, and with a small
-# first redo log of MariaDB. No role uses gsyncd, which glusterd would otherwise run 30 times at each start.
+# first redo log of MariaDB. No role uses gsyncd, which glusterd would otherwise run many times at each start.
+# Java skips its optimizing compiler, which does not pay off in a short test.
 # `restic init` chooses a key derivation that takes half a second, and each later command repeats it. A wrapper
 # pauses `restic init` most of the time, so that restic measures a slow machine and chooses a cheaper derivation.
 INSTALL = r"""set -eu
@@ -49,6 +50,9 @@ enabled | comm -13 /tmp/enabled - | xargs --no-run-if-empty systemctl --root=/ d
 systemctl mask systemd-logind.service
 ln -s /dev/null /etc/systemd/system-generators/systemd-sysv-generator
 rm -f /usr/lib/*/glusterfs/gsyncd
+mkdir -p /etc/systemd/system.conf.d
+printf '[Manager]\nDefaultEnvironment=JAVA_TOOL_OPTIONS=-XX:TieredStopAtLevel=1\n' \
+  >/etc/systemd/system.conf.d/java.conf
 data=/usr/share/node-data
 mkdir $data
 folders | comm -13 /tmp/folders - | while read -r folder; do

@@ -32,27 +32,29 @@ from .support.command import Done, wait_for
 from .support.data_tier import DRILL, only_in_drills
 from .support.lean import lean
 
-TOPOLOGY = """
+# In `make test`, an arbiter takes the place of the third server, because each restore restarts all servers.
+NODES, ARBITER = (("db1", "db2", "db3"), "") if DRILL else (("db1", "db2"), "arbiter: bak1")
+WITH_SITE = NODES[-2:]  # the nodes whose files are backed up
+TOPOLOGY = f"""
 name: e2e-backup
 provider: podman
-network: {subnet: 10.89.78.0/24}
+network: {{subnet: 10.89.78.0/24}}
 nodes:
-  db1: {}
-  db2: {}
-  db3: {}
-  bak1: {}
+  db[1:{len(NODES)}]: {{}}
+  bak1: {{}}
 databases:
   main:
-    nodes: [db1, db2, db3]
+    nodes: [{", ".join(NODES)}]
+    {ARBITER}
     schemas: [shop]
-    accounts: {shop: {schemas: [shop], rights: owner}}
-    settings: {innodb_buffer_pool_size: 64M, performance_schema: "OFF"}
+    accounts: {{shop: {{schemas: [shop], rights: owner}}}}
+    settings: {{innodb_buffer_pool_size: 64M, performance_schema: "OFF"}}
 backup:
   nodes: [bak1]
-  schedule: {binlogs: 10s, jitter: 0s}
+  schedule: {{binlogs: {"10s" if DRILL else "1m"}, jitter: 0s}}
   files:
-    site: {nodes: [db2, db3], paths: [/srv/site, /etc/issue]}
-""".replace("10s", "10s" if DRILL else "1m")
+    site: {{nodes: [{", ".join(WITH_SITE)}], paths: [/srv/site, /etc/issue]}}
+"""
 ROWS, PATIENCE, POINTS = 300, 180, 20
 BENCH_SECONDS, ALONE_SECONDS, SETTLING, COPIES = 600, 15, 3, 3  # for sysbench during backups
 GENTLE, MAY_LOSE = 50, 0.15  # rate limit in MB/s; largest acceptable drop in throughput during a backup
@@ -82,7 +84,7 @@ def backups(lab: Stack) -> Backups:
 
 @pytest.fixture(scope="module")
 def shop(lab: Stack, tmp_path_factory: pytest.TempPathFactory) -> Shop:
-    return Shop(lab, tmp_path_factory.mktemp("shop"))
+    return Shop(lab, tmp_path_factory.mktemp("shop"), NODES)
 
 
 def test_backups_start_automatically(backups: Backups) -> None:
@@ -178,7 +180,7 @@ def test_the_topology_and_secrets_are_restored(backups: Backups, tmp_path: Path)
 
 def test_files_of_nodes_are_restored(backups: Backups, tmp_path: Path) -> None:
     """Files are restored to a directory and in place, with owners and modes. Then the restore is undone."""
-    there = {node: backups.stack.on(node, SITE).strip() for node in ("db2", "db3")}
+    there = {node: backups.stack.on(node, SITE).strip() for node in WITH_SITE}
     backups.verb("backup", "run", "site")
     again = backups.verb("backup", "run", "site", "-o", "json").json["runs"][0]["result"]
     assert again["stored"] < again["bytes"] / 2, "the second backup stored unchanged files again"
@@ -186,7 +188,7 @@ def test_files_of_nodes_are_restored(backups: Backups, tmp_path: Path) -> None:
     backups.verb("restore", "site", "--into", str(tmp_path / "site"))
     page = (tmp_path / "site/db2/srv/site/deep/page").read_bytes()
     assert hashlib.sha256(page).hexdigest() == there["db2"].splitlines()[0].split()[0]
-    assert (tmp_path / "site/db3/etc/issue").read_text().strip()
+    assert all((tmp_path / "site" / node / "etc/issue").read_text().strip() for node in WITH_SITE)
     changed = {node: backups.stack.on(node, CHANGE_SITE + DIGESTS).strip() for node in there}
     assert all(changed[node] != there[node] for node in there)
     backups.verb("restore", "site", "--to", "cluster", "--yes")

@@ -133,7 +133,8 @@ def topology() -> str:
 
 @pytest.fixture(scope="module")
 def lab(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Stack]:
-    with running(tmp_path_factory.mktemp("data"), with_slow_vrrp(lean(topology()))) as stack:
+    options = () if DRILL else ("--no-verify",)  # the test of fences verifies the database and its load balancers
+    with running(tmp_path_factory.mktemp("data"), with_slow_vrrp(lean(topology())), *options) as stack:
         yield stack
         print_table()
 

@@ -45,7 +45,7 @@ def test_the_first_up_is_verified_in_time(stack: Stack) -> None:
 
 def test_a_second_up_changes_nothing(stack: Stack) -> None:
     """Neither a normal run nor one with --full changes anything."""
-    some = () if DRILL else (f"--node={node}" for node in ONE_OF_EACH_KIND)
+    some = () if DRILL else ("--node=ops1",)  # plain Ansible repeats the roles of the other kinds of nodes
     for options in ((), ("--full", *some)):
         done = cluster("up", stack.folder, "--no-verify", "-o", "json", *options, program=CLUSTER)
         assert done.code == 0, done

@@ -3,7 +3,7 @@
 from .conftest import Stack
 from .support.client import Load
 from .support.command import cluster
-from .support.package_updates import FIRST, HELD, REMOVE, installed, offer
+from .support.package_updates import FIRST, HELD, REMOVE, WITHOUT_DEBIAN, installed, offer
 
 
 def versions(stack: Stack) -> str:
@@ -14,7 +14,7 @@ def test_clients_notice_neither_updates_nor_a_new_machine(four_nodes: Stack) -> 
     stack = four_nodes
     stack.settle()
     (virtual_ip,) = stack.status()["virtual_ips"]
-    stack.on("web1", installed("1") + offer("2"))
+    stack.on("web1", WITHOUT_DEBIAN + installed("1") + offer("2"))
     with Load(virtual_ip, clients=2, pause=0.1) as load:
         done = cluster("upgrade", FIRST, "-n", "web1", "-C", stack.folder, "-y", "-o", "json")
         assert (done.code, versions(stack)) == (0, "2 1"), done

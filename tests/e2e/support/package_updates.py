@@ -21,7 +21,9 @@ index() {
   echo "deb [trusted=yes] file:$folder ./" > /etc/apt/sources.list.d/test-updates.list
 }
 """
+WITHOUT_DEBIAN = "mv /etc/apt/sources.list /srv/sources.list\n"  # apt then need not read Debian's package index
 REMOVE = f"""dpkg --purge --force-hold {FIRST} {HELD}
+[ ! -e /srv/sources.list ] || mv /srv/sources.list /etc/apt/
 rm -rf /srv/test-updates /etc/apt/sources.list.d/test-updates.list
 """
 
