@@ -1,6 +1,6 @@
 """Run `cluster` in a fork of a process that has already imported it.
 
-A test run starts `cluster` 600 times, and its imports are most of the cost of a short command. Each command still
+Tests start `cluster` hundreds of times, and imports are most of the cost of a short command. Each command still
 has its own process, environment and output. Tests of the start itself must use the executable instead.
 """
 
