@@ -12,7 +12,6 @@ from cluster_cli.base.events import TestEnded
 from cluster_cli.runs.history.timing import duration_text
 from cluster_cli.runs.report.causes import Finding, findings, following
 from cluster_cli.runs.report.checks import WHOLE_CLUSTER
-from cluster_cli.runs.report.template_cache import TemplateCache
 
 TONES = {"done": "ok", "changes pending": "warn", "interrupted": "warn", "not finished": "warn"}
 _LINE_KINDS = {"+": "add", "-": "del", "@": "at"}
@@ -39,7 +38,6 @@ def environment() -> Environment:
         undefined=StrictUndefined,
         trim_blocks=True,
         lstrip_blocks=True,
-        bytecode_cache=TemplateCache(),
     )
     environment.filters |= {
         "spell": duration_text,
