@@ -162,7 +162,10 @@ def test_killing_the_writers_node_loses_nothing(database: Database) -> None:
     kills = KILLS if database.mode.elects else KILLS_WITH_MANUAL_FAILOVER
     for number in range(kills):
         back: list[float] = []
+        database.ready()
+        killed = database.writer()
         found = database.under(f"writer's node killed, {number + 1} of {kills}", node_killed(database, back))
+        assert database.writer() != killed  # also after the load balancers have seen it return
         print(f"the node was back {back[0]:.1f} s after it was powered on")
         assert found.good, found.summary
         assert not database.mode.elects or back[0] <= BACK_SECONDS * BUSY
