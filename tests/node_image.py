@@ -26,7 +26,7 @@ USUAL = "-usual"  # suffix of the standard image while the extended image has it
 # Services are disabled until a role configures them. Each node copies the new directories of /var/lib at its first
 # boot, because overlayfs cannot rename directories of the image. No role needs logind or SysV scripts, which
 # cause a third of the cost of each daemon-reload. The images of other releases keep both.
-# The image is a third smaller without the desktop libraries that ZooKeeper's package depends on, and with a small
+# The image is a fifth smaller without the desktop libraries that ZooKeeper's package depends on, and with a small
 # first redo log of MariaDB. No role uses gsyncd, which glusterd would otherwise run many times at each start.
 # Java skips its optimizing compiler, which does not pay off in a short test.
 # `restic init` chooses a key derivation that takes half a second, and each later command repeats it. A wrapper

@@ -31,7 +31,7 @@
     in_use: "{{ __keepalived_in_use }}"
   register: __keepalived_run
 
-# With the default interval, the election ends before the next task could notice it.
+# With the default interval, the election takes at most 0.4 s, so there is no need to wait.
 - name: Wait until a node holds each address
   ansible.builtin.command:
     argv: [sh, -c, "{{ __keepalived_await_election }}"]

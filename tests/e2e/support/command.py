@@ -43,7 +43,7 @@ def cluster(
 ) -> Done:
     """Run `cluster WORDS...` outside of the checkout.
 
-    `make test` saves the start of Python with a fork server, unless `program` names the executable.
+    In `make test`, the command starts from a fork server, unless `program` names an executable.
     """
     began, variables = time.monotonic(), {**os.environ, **(env or {})}
     if program or DRILL:
