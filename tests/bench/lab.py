@@ -1,0 +1,51 @@
+"""Create the nodes that the compared tools set up: a copy of inventories/lab with its own name and subnet."""
+
+import shlex
+from collections.abc import Iterator, Sequence
+from contextlib import contextmanager
+from pathlib import Path
+
+import yaml
+
+from cluster_cli.contract.host import Host
+from cluster_cli.lab.recipe import COMMON, SERVERS
+from cluster_cli.nodes import ssh
+from cluster_cli.render.workspace import Workspace
+from tests.bench.content import run
+from tests.bench.tools import BIN, call
+from tests.paths import ROOT
+
+# The packages that the node image has in addition to a minimal server. The SSH server needs openssh-client.
+EXTRA_PACKAGES = sorted({*COMMON, *SERVERS} - {"openssh-client"})
+PURGE = f"""set -e
+export DEBIAN_FRONTEND=noninteractive
+apt-get purge -yq --autoremove -o APT::AutoRemove::RecommendsImportant=false \\
+  -o APT::AutoRemove::SuggestsImportant=false {shlex.join(EXTRA_PACKAGES)}
+apt-cache gencaches
+"""
+
+
+def write_topology(folder: Path, weight: int) -> None:
+    """Write the topology, with `weight` as the weight of web1."""
+    text = (ROOT / "inventories/lab/topology.yml").read_text().replace("10.89.40.", "10.89.43.")
+    topology = yaml.safe_load(text) | {"name": "bench"}
+    topology["nodes"]["web1"]["weight"] = weight
+    (folder / "topology.yml").write_text(yaml.safe_dump(topology, sort_keys=False))
+
+
+@contextmanager
+def new_nodes(folder: Path, *, with_packages: bool) -> Iterator[Sequence[Host]]:
+    """Create the nodes, and remove them at the end.
+
+    Args:
+        with_packages: If false, the nodes lack the packages of all services, as newly installed machines do.
+    """
+    write_topology(folder, 1)
+    call(BIN / "cluster", "up", folder, "--yes", "--only", "lab")
+    try:
+        hosts = Workspace.open(folder).inventory.hosts
+        if not with_packages:
+            ssh.on_all(hosts, lambda host: run(host, PURGE))
+        yield hosts
+    finally:
+        call(BIN / "cluster", "down", folder, "--yes")
