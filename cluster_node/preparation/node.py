@@ -20,7 +20,7 @@ from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, S
 from functools import partial
 from typing import Any
 
-# A killed Ansible apt task leaves this script behind as /usr/sbin/policy-rc.d. It keeps services from starting.
+# A killed package installation leaves this script behind as /usr/sbin/policy-rc.d. It keeps services from starting.
 LEFT_POLICY = "#!/bin/sh\nexit 101\n"
 UNFINISHED = ("half-installed", "unpacked", "half-configured", "triggers-awaited", "triggers-pending")
 BUILT_IN_LOCALES = ("C", "C.utf8", "POSIX")

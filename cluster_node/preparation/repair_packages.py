@@ -18,6 +18,7 @@ from collections.abc import Iterator
 
 LOCK_SECONDS = 120
 POLICY = "/usr/sbin/policy-rc.d"
+SAVED_POLICY = "/usr/sbin/policy-rc.d.before-cluster"  # the user's own policy, during an installation
 NO_START = "#!/bin/sh\nexit 101\n"
 KEEP_CONFIG = ("--force-confdef", "--force-confold")
 APT = (
@@ -88,6 +89,8 @@ def services_stopped() -> Iterator[None]:
         if file.read() == NO_START:
             os.unlink(POLICY)
             print(f"removed {POLICY}, which an interrupted package installation had left")
+    if os.path.lexists(SAVED_POLICY) and not os.path.lexists(POLICY):
+        os.rename(SAVED_POLICY, POLICY)
     if os.path.exists(POLICY):  # the user's own policy-rc.d is not changed
         yield
         return

@@ -8,7 +8,7 @@ from typing import Any
 
 from ansible import constants
 from ansible.plugins.callback import CallbackBase
-from ansible.plugins.loader import filter_loader, lookup_loader, test_loader
+from ansible.plugins.loader import connection_loader, filter_loader, lookup_loader, test_loader
 from ansible.template import Templar, trust_as_template
 
 DOCUMENTATION = r"""
@@ -38,6 +38,7 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]
         gc.set_threshold(100_000)  # most workers end before a collection is due
         for path in (Path(__file__).parents[1] / "lookup").glob("*.py"):
             lookup_loader.get(f"cluster.core.{path.stem}")
+        connection_loader.get("ansible.builtin.ssh", class_only=True)  # for the test of new firewall rules
         for loader in (filter_loader, test_loader):
             list(loader.all())
         Templar().template(trust_as_template("{{ [1] | length }}"))  # builds the lexer of Jinja

@@ -13,6 +13,7 @@ import subprocess
 
 PATH = "/var/lib/cluster/before.json"
 UNIT_TYPES = (".service", ".socket", ".timer", ".path")
+UNIT_FOLDERS = [f"{prefix}/systemd/system" for prefix in ("/etc", "/run", "/usr/local/lib", "/usr/lib", "/lib")]
 
 
 def read():
@@ -27,7 +28,7 @@ def read():
 def current_state():
     """Return the current state of the node."""
     return {
-        "enabled": dict(row[:2] for row in systemctl_rows("list-unit-files") if row[0].endswith(UNIT_TYPES)),
+        "enabled": dict(row[:2] for row in systemctl_rows("list-unit-files", "--", *switchable_units())),
         "active": [
             row[0] for row in systemctl_rows("list-units", "--state=active") if row[0].endswith(UNIT_TYPES)
         ],
@@ -36,6 +37,30 @@ def current_state():
         "hostname": os.uname().nodename,
         "localtime": localtime(),
     }
+
+
+def switchable_units():
+    """Return the units that can be enabled or are masked.
+
+    These are a quarter of all units. systemd needs a third of a second to look up the state of all units.
+    """
+    names = set()
+    for folder in UNIT_FOLDERS:
+        for path in glob.glob(f"{folder}/*.*") + glob.glob(f"{folder}/*.d/*.conf"):
+            name = os.path.relpath(path, folder).split(".d/")[0]
+            if name.endswith(UNIT_TYPES) and is_switchable(path):
+                names.add(name)
+    return sorted(names)
+
+
+def is_switchable(path):
+    """Return whether a unit file has an [Install] section, or masks its unit. A mask reads as an empty file."""
+    try:
+        with open(path, "rb") as handle:
+            content = handle.read()
+    except OSError:
+        return False
+    return not content or b"[Install]" in content
 
 
 def accounts():

@@ -259,10 +259,21 @@ def persist(module):
     ledger.add("services", [SERVICE])
     if not unit_is_current:
         enable()
-    error = ("" if unit_is_current else systemctl(module, "daemon-reload")) or systemctl(module, "start", SERVICE)
+    needs_reload = not unit_is_current and not systemd_has_read_units(module)
+    error = (systemctl(module, "daemon-reload") if needs_reload else "") or systemctl(module, "start", SERVICE)
     if error:
         text_files.write(RULES, before, 0o644)
         module.fail_json(msg=f"{error}. The previous rules will be restored")
+
+
+def systemd_has_read_units(module):
+    """Return whether systemd uses the current unit and drop-in, so that a slow daemon-reload is not needed.
+
+    That is the case on a new node, because systemd reads the files of an unused unit when it is queried.
+    """
+    properties = "--property=FragmentPath,DropInPaths,NeedDaemonReload"
+    rc, out, err = module.run_command(["systemctl", "show", "--value", properties, SERVICE, "nftables.service"])
+    return {UNIT, DROP_IN} <= set(out.split()) and "yes" not in out.split()
 
 
 def enable():

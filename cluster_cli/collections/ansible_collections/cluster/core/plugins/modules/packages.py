@@ -1,33 +1,22 @@
 #!/usr/bin/python
-"""Record installed and removed packages in the node's ledger, the list of changes that can be undone.
+"""Install missing packages, and record them in the node's ledger, so that `cluster down` can remove them.
 
-The action plugin of the same name installs the packages.
+The action plugin of the same name runs this module only if a package is missing.
 """
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.cluster.core.plugins.module_utils import ledger
+from ansible_collections.cluster.core.plugins.module_utils import apt, dpkg, ledger
 
 DOCUMENTATION = r"""
 module: packages
 short_description: Install Debian packages
 description:
-  - Queries dpkg first, because that is much faster than opening the APT cache. Calls M(ansible.builtin.apt)
-    only if a package is missing.
+  - Queries dpkg first, because that is much faster than starting APT. Runs apt-get only if a package is missing.
   - Does not start services at installation. They start when they are configured.
   - After a failure, tries again with a new package index, because an old one may list files that no longer
     exist. If the index cannot be updated because a repository does not answer, the existing index is used.
 options:
   name: {description: The packages., type: list, elements: str, required: true}
-  removed:
-    description: Packages that were removed because of conflicts. For the action plugin.
-    type: list
-    elements: str
-    default: []
-  configured:
-    description: Packages whose configuration was left from an earlier installation. For the action plugin.
-    type: list
-    elements: str
-    default: []
 author: the cluster maintainers
 """
 
@@ -50,26 +39,57 @@ versions:
 """
 
 
-def main():
-    """Record the packages.
+def list_packages(module):
+    """Return dpkg's list of all packages, or fail.
 
-    The action plugin calls this twice. The call before the installation has empty lists, and records only the
-    initial state of the node. The call after the installation records the packages.
+    A failed query must not count as an empty list: the user's packages would be recorded as added by the cluster.
     """
-    module = AnsibleModule(
-        argument_spec={
-            "name": {"type": "list", "elements": "str", "required": True},
-            "removed": {"type": "list", "elements": "str", "default": []},
-            "configured": {"type": "list", "elements": "str", "default": []},
-        },
-        supports_check_mode=True,
-    )
-    ledger.record_initial_state()
+    rc, out, err = module.run_command(list(dpkg.QUERY), expand_user_and_vars=False)
+    if rc != 0:
+        why = err.strip() or f"dpkg-query exited with code {rc}"
+        module.fail_json(msg=f"cannot list the packages of this node: {why}")
+    return out
+
+
+def record(added, removed, configured):
+    """Record changed packages. `configured` lists the packages whose configuration was on the node before."""
     own = ledger.read()["packages"]  # the cluster installed these earlier, so it wrote their configuration
-    ledger.add("configured", [name for name in module.params["configured"] if name not in own])
-    ledger.add("packages", module.params["name"])
-    ledger.add("removed", module.params["removed"])
-    module.exit_json(changed=True)
+    ledger.add("configured", [name for name in added if name in configured and name not in own])
+    ledger.add("packages", added)
+    ledger.add("removed", removed)
+
+
+def install(module, wanted):
+    """Install the missing packages, and return the result of the task."""
+    listing = list_packages(module)
+    before = dpkg.versions(listing)
+    missing = [name for name in wanted if name not in before]
+    ledger.record_initial_state()
+    error = apt.install(module, missing) if missing else ""
+    after = dpkg.versions(list_packages(module))
+    added, removed = sorted(after.keys() - before.keys()), sorted(before.keys() - after.keys())
+    record(added, removed, dpkg.versions(listing, "config-files"))  # includes dependencies
+    lines = [*(f"+{name} {after[name]}\n" for name in added), *(f"-{name} {before[name]}\n" for name in removed)]
+    result = {
+        "changed": after != before,
+        "missing": missing,
+        "versions": {name: after[name] for name in wanted if name in after},
+        "diff": {"prepared": "".join(lines)},
+    }
+    if error:
+        module.fail_json(msg=f"cannot install {', '.join(missing)}: {error}", **result)
+    return result
+
+
+def main():
+    module = AnsibleModule(argument_spec={"name": {"type": "list", "elements": "str", "required": True}})
+    wanted = module.params["name"]
+    if invalid := [name for name in wanted if name.endswith("-")]:  # apt-get would remove the package
+        module.fail_json(msg=f"{invalid[0]} is not the name of a package")
+    try:
+        module.exit_json(**install(module, wanted))
+    except OSError as error:
+        module.fail_json(msg=f"cannot install the packages and record them for `cluster down`: {error}")
 
 
 if __name__ == "__main__":

@@ -16,6 +16,8 @@ def result_if_skipped(host: Any, task: Any, variables: dict[str, Any]) -> tuple[
     if task.loop is not None or task.loop_with or task.delegate_to or task.no_log:
         return ()
     condition = false_condition(task, variables)
+    if condition is None and is_installed_by_base(task, variables):
+        condition = "a package is missing"
     if condition is None:
         return ()
     if release.__version__.startswith("2.19."):
@@ -36,3 +38,19 @@ def false_condition(task: Any, variables: dict[str, Any]) -> Any:
         return next((each for each in conditions if not templar.evaluate_conditional(each)), None)
     except AnsibleError:  # the worker reports it
         return None
+
+
+def is_installed_by_base(task: Any, variables: dict[str, Any]) -> bool:
+    """Return whether the task would install only packages that the role `base` has installed in this run.
+
+    Each role installs its own packages, so that it also works alone. A node that fails in `base` gets no more tasks.
+    """
+    if task.action != "cluster.core.packages" or task.register:
+        return False
+    if "__base_state" not in variables or variables.get("role_name") == "base":
+        return False
+    templar = Templar(task.get_loader(), variables)
+    try:
+        return set(templar.template(task.args["name"])) <= set(templar.template(variables["base_packages"]))
+    except (AnsibleError, KeyError):  # the worker reports it
+        return False

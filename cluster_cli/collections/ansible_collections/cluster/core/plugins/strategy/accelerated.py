@@ -23,6 +23,7 @@ short_description: Run the roles of the cluster with Mitogen, and with less over
 description:
   - Gives the same results as the strategy C(linear). It is meant for the cluster's roles, not for other playbooks.
   - Compiles templates and modules only once, and starts no worker for a task whose condition is false.
+  - Skips the package tasks of roles if the role C(base) has just installed their packages.
   - Starts the workers of a task together, after all of them are prepared.
   - Gathers only the facts that the roles use.
   - Uses internals of Ansible and Mitogen, so C(cluster) selects it only for the versions that it was tested with.

@@ -1,0 +1,83 @@
+"""Install packages with apt-get.
+
+ansible.builtin.apt also loads the package index into Python, and runs apt-mark. That adds more than half a second
+of processor time on each node.
+"""
+
+import contextlib
+import os
+import time
+
+INDEX_SECONDS = 86400  # an older package index is updated before the installation
+LOCK_SECONDS = 120
+INDEX_STAMPS = ("/var/lib/apt/periodic/update-success-stamp", "/var/lib/apt/lists")
+# cluster_node/preparation/repair_packages.py cleans up these files after an interrupted installation.
+POLICY = "/usr/sbin/policy-rc.d"
+SAVED_POLICY = "/usr/sbin/policy-rc.d.before-cluster"
+NO_START = "#!/bin/sh\nexit 101\n"
+ENVIRONMENT = {"DEBIAN_FRONTEND": "noninteractive", "DEBIAN_PRIORITY": "critical", "LC_ALL": "C.UTF-8"}
+INSTALL_OPTIONS = (
+    "APT::Cmd::Pattern-Only=true",  # otherwise apt-get treats an unknown name as a regular expression
+    "APT::Install-Recommends=false",
+    f"DPkg::Lock::Timeout={LOCK_SECONDS}",
+    "Dpkg::Options::=--force-confdef",
+    "Dpkg::Options::=--force-confold",
+    "Dpkg::Use-Pty=false",
+)
+
+
+def install(module, names):
+    """Install packages without starting their services. Return the errors of apt-get; empty if it succeeds.
+
+    After a failure, update the index and try again, because an old index can list files that the mirror no longer
+    has. A failed update does not prevent the installation, because another repository may have the packages.
+    """
+    if index_age() > INDEX_SECONDS:
+        update_index(module)
+    words = ["install", "--yes", *(f"--option={option}" for option in INSTALL_OPTIONS), "--", *names]
+    with services_kept_stopped():
+        if not apt_get(module, words):
+            return ""
+        update_error = update_index(module)
+        error = apt_get(module, words)
+    return error and f"{error}\n{update_error}".strip()
+
+
+def index_age():
+    """Return the seconds since the package index was updated."""
+    stamps = [os.stat(path).st_mtime for path in INDEX_STAMPS if os.path.exists(path)]
+    return time.time() - (stamps[0] if stamps else 0)
+
+
+def update_index(module):
+    """Update the package index, and return the errors. Wait if another program is updating it."""
+    deadline = time.monotonic() + LOCK_SECONDS
+    while "Could not get lock" in (error := apt_get(module, ["update"])) and time.monotonic() < deadline:
+        time.sleep(1)
+    return error
+
+
+def apt_get(module, words):
+    """Run apt-get. Return its errors; empty if it succeeds."""
+    rc, out, err = module.run_command(["apt-get", "--quiet", *words], environ_update=ENVIRONMENT)
+    if rc == 0:
+        return ""
+    conflicts = "".join(out.partition("The following packages have unmet dependencies")[1:])  # on standard output
+    return f"{conflicts}{err}".strip() or f"apt-get exited with code {rc}"
+
+
+@contextlib.contextmanager
+def services_kept_stopped():
+    """Prevent packages from starting their services during the block. An existing policy is restored afterwards."""
+    if os.path.lexists(POLICY) and not os.path.lexists(SAVED_POLICY):
+        os.rename(POLICY, SAVED_POLICY)
+    try:
+        with open(POLICY, "w", encoding="ascii") as file:
+            file.write(NO_START)
+        os.chmod(POLICY, 0o755)
+        yield
+    finally:
+        with contextlib.suppress(FileNotFoundError):
+            os.unlink(POLICY)
+        if os.path.lexists(SAVED_POLICY):
+            os.rename(SAVED_POLICY, POLICY)
