@@ -1,62 +1,87 @@
-"""The action that installs packages records exactly those that it added."""
+"""The module that installs packages records exactly those that it added, and keeps the user's policy-rc.d."""
 
-from types import SimpleNamespace
-from typing import Any
+from collections import defaultdict
+from pathlib import Path
 
 import pytest
-from ansible.errors import AnsibleActionFail
-from ansible.plugins.action import ActionBase
 
-from cluster_cli.collections.ansible_collections.cluster.core.plugins.action.packages import ActionModule
+from cluster_cli.collections.ansible_collections.cluster.core.plugins.modules import packages
+
+apt = packages.apt
 
 
-class Node(ActionModule):
-    """The action on a simulated node. The call with the number `failing` fails; the first has the number 1."""
+class TaskFailedError(Exception):
+    pass
 
-    def __init__(self, failing: int = 0) -> None:
-        self._task = SimpleNamespace(args={"name": ["haproxy"]}, check_mode=False)
-        self.installed, self.recorded, self.calls, self.failing = ["shop"], list[str](), 0, failing
 
-    def fails(self) -> bool:
-        self.calls += 1
-        return self.calls == self.failing
+class Node:
+    """A fake Ansible module. `errors` lists the errors of the next calls of each command."""
 
-    def _low_level_execute_command(self, command: str) -> dict[str, Any]:
-        if self.fails():
-            return {"rc": 2, "stdout_lines": [], "stderr": "dpkg-query: error: cannot read the database"}
-        if "haproxy" in command:
-            return {"rc": 1, "stdout_lines": [], "stderr": "dpkg-query: no packages found matching haproxy"}
-        return {"rc": 0, "stdout_lines": [f"{name} 1 installed" for name in self.installed], "stderr": ""}
+    def __init__(self, **errors):
+        self.errors, self.installed, self.calls, self.policies = errors, ["shop"], [], []
 
-    def _execute_module(self, module_name: str, module_args: dict[str, Any], **_: object) -> dict[str, Any]:
-        if self.fails():
-            return {"failed": True, "msg": "No space left on device"}
-        (self.installed if module_name == "ansible.builtin.apt" else self.recorded).extend(module_args["name"])
-        return {"changed": True}
+    def run_command(self, args, **_):
+        command = args[2] if args[0] == "apt-get" else "query"
+        self.calls.append(command)
+        if self.errors.get(command):
+            return 100, "", self.errors[command].pop(0)
+        if command == "install":
+            self.installed += [*args[args.index("--") + 1 :], "dependency"]
+            self.policies.append(Path(apt.POLICY).read_text())
+        return 0, "".join(f"{name} 1 installed\n" for name in self.installed), ""
+
+    def fail_json(self, msg, **_):
+        raise TaskFailedError(msg)
 
 
 @pytest.fixture(autouse=True)
-def without_ansible(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(ActionBase, "run", lambda *_: {})
+def recorded(tmp_path, monkeypatch):
+    entries = defaultdict(list)
+    monkeypatch.setattr(packages.ledger, "record_initial_state", lambda: None)
+    monkeypatch.setattr(packages.ledger, "read", lambda: entries)
+    monkeypatch.setattr(packages.ledger, "add", lambda kind, names: entries[kind].extend(names))
+    monkeypatch.setattr(apt, "POLICY", str(tmp_path / "policy"))
+    monkeypatch.setattr(apt, "SAVED_POLICY", str(tmp_path / "saved"))
+    monkeypatch.setattr(apt, "INDEX_STAMPS", [str(tmp_path)])
+    return entries
 
 
-def test_only_added_packages_are_recorded() -> None:
-    node = Node()
-    assert node.run()["changed"]
-    assert node.recorded == ["haproxy"]
+def test_only_added_packages_are_recorded(recorded):
+    result = packages.install(Node(), ["shop", "haproxy"])
+    assert (result["changed"], result["missing"]) == (True, ["haproxy"])
+    assert recorded["packages"] == ["dependency", "haproxy"]
 
 
-def test_a_failed_query_is_not_an_empty_list_of_packages() -> None:
+def test_a_failed_query_is_not_an_empty_list_of_packages(recorded):
     """Otherwise the user's packages would be recorded as added, and `cluster down` would remove them."""
-    node = Node(failing=2)
-    with pytest.raises(AnsibleActionFail, match="cannot read the database"):
-        node.run()
-    assert (node.installed, node.recorded) == (["shop"], [])
+    node = Node(query=["cannot read the database"])
+    with pytest.raises(TaskFailedError, match="cannot read the database"):
+        packages.install(node, ["haproxy"])
+    assert (node.installed, recorded["packages"]) == (["shop"], [])
 
 
-@pytest.mark.parametrize(("failing", "installed"), [(4, ["shop"]), (7, ["shop", "haproxy"])])
-def test_the_task_fails_if_the_ledger_cannot_be_written(failing: int, installed: list[str]) -> None:
-    node = Node(failing)
-    with pytest.raises(AnsibleActionFail, match="No space left"):
-        node.run()
-    assert node.installed == installed
+def test_a_failed_installation_is_retried_even_if_the_index_cannot_be_updated():
+    node = Node(install=["404 Not Found"], update=["one repository is unreachable"])
+    assert packages.install(node, ["haproxy"])["changed"]
+    assert node.calls == ["query", "install", "update", "install", "query"]
+
+
+def test_the_error_includes_the_errors_of_the_installation_and_of_the_update():
+    node = Node(install=["no such package"] * 2, update=["one repository is unreachable"])
+    with pytest.raises(TaskFailedError, match="cannot install haproxy: no such package\none repository"):
+        packages.install(node, ["haproxy"])
+
+
+@pytest.mark.parametrize(
+    "files",
+    [{}, {"policy": "the user's"}, {"saved": "the user's", "policy": apt.NO_START}],
+    ids=["no policy", "user's policy", "after an interrupted installation"],
+)
+def test_services_are_kept_stopped_only_during_the_installation(tmp_path, files):
+    for name, text in files.items():
+        (tmp_path / name).write_text(text)
+    node = Node()
+    packages.install(node, ["haproxy"])
+    assert node.policies == [apt.NO_START]
+    remaining = {path.name: path.read_text() for path in tmp_path.iterdir()}
+    assert remaining == ({"policy": "the user's"} if files else {})
